@@ -58,7 +58,7 @@ int run_marked_as_dry(const invocation& chosen, const streams& to) {
 
 int run_as_dry_run(const CLI::App& command, const invocation& chosen, const streams& to) {
   std::set<std::string> shown;
-  std::optional<permission_warnings> warnings;
+  std::optional<operations::permission_warnings> warnings;
   if (!is_flag_set(command, "--check-permissions"))
     warnings.emplace([&](const error& why) {
       if (shown.insert(why.detail).second)

@@ -13,7 +13,7 @@ std::string full_disks_in(const metadata::metadata_image& image) {
     if (!one.fenced && (one.full || one.directory_sickness.cause == metadata::sickness_cause::full_disk))
       nodes.push_back(one.node.value());
   });
-  return command::full_disks_text(nodes);
+  return operations::full_disks_text(nodes);
 }
 
 http_response naming_full_disks(http_response response, const std::string& full_disks) {

@@ -19,9 +19,9 @@ constexpr std::chrono::minutes shown_check_age_max{1};
 constexpr std::chrono::minutes scraped_check_age_max{10};
 constexpr admin_client_options problem_check_options{.timeout_ms = 2'000, .retry_backoff_ms = 2'000};
 
-command::admin_status own_admin_status(const admin_environment& environment, const std::string& address) {
-  command::admin_status own{address, true, !environment.health->is_stale && !environment.health->isolated(),
-                            environment.version};
+operations::admin_status own_admin_status(const admin_environment& environment, const std::string& address) {
+  operations::admin_status own{address, true, !environment.health->is_stale && !environment.health->isolated(),
+                               environment.version};
   own.restarting = static_cast<std::int64_t>(environment.supervision->count().waiting);
   own.node = environment.self.value();
   if (auto sickness = environment.health->sickness())
@@ -39,18 +39,18 @@ problem_watch::findings problem_watch::check(const admin_environment& environmen
   auto is_cancelled = [&] { return is_stopping_ || environment.phase->load() != node_phase::ready; };
   auto began = environment.clock->wall();
   auto own = own_admin_status(environment, address_);
-  result<command::cluster_status> status;
+  result<operations::cluster_status> status;
   if (!is_cancelled()) {
     const user_connection connection{*environment.console, security::principal::internal(), true}; // reads dead letters
     admin_client admin{connection.access(), problem_check_options};
-    status = command::read_cluster_status(admin, {false, is_cancelled});
+    status = operations::read_cluster_status(admin, {false, is_cancelled});
   }
   if (is_cancelled())
     status = fail(errc::busy, "this node is stopping or restarting");
   if (!status)
-    return {command::list_problems(own, status.error()), own.warnings, began};
+    return {operations::list_problems(own, status.error()), own.warnings, began};
   status->admin = std::move(own);
-  return {command::list_problems(*status), command::warnings_of(*status), began, status->waiting};
+  return {operations::list_problems(*status), operations::warnings_of(*status), began, status->waiting};
 }
 
 bool problem_watch::start(const admin_environment& environment, clock::duration pause_min) {
@@ -96,7 +96,7 @@ nlohmann::json problem_watch::to_json(problem_access access) const {
     out["waiting"] = last_->waiting;
   auto& messages = out["problems"] = nlohmann::json::array();
   for (const auto& [kind, message] : last_->problems)
-    messages.push_back(kind != command::problem_kind::actor || access == problem_access::all
+    messages.push_back(kind != operations::problem_kind::actor || access == problem_access::all
                            ? message
                            : "an actor has a problem; the details need DescribeConfigs on the cluster");
   return out;
@@ -104,17 +104,17 @@ nlohmann::json problem_watch::to_json(problem_access access) const {
 
 void problem_watch::collect(const admin_environment& environment, metrics::sink& to) {
   start(environment, scrape_check_pause);
-  std::array<double, command::problem_kind_names.size()> counts{};
+  std::array<double, operations::problem_kind_names.size()> counts{};
   const std::lock_guard lock{mutex_};
   if (!last_ || clock::now() > ended_ + scraped_check_age_max)
-    counts[static_cast<std::size_t>(command::problem_kind::unchecked)] = 1;
+    counts[static_cast<std::size_t>(operations::problem_kind::unchecked)] = 1;
   else
     for (const auto& problem : last_->problems)
       ++counts[static_cast<std::size_t>(problem.kind)];
   to.family("troupe_cluster_problems", metrics::family_kind::gauge,
             "Problems that troupe status and /health list, as of this node's last check.");
   for (std::size_t i = 0; i < counts.size(); ++i)
-    to.sample({{"kind", command::problem_kind_names[i]}}, counts[i]);
+    to.sample({{"kind", operations::problem_kind_names[i]}}, counts[i]);
 }
 
 void problem_watch::stop() {

@@ -34,7 +34,7 @@ private:
   using clock = std::chrono::steady_clock;
 
   struct findings {
-    std::vector<command::cluster_problem> problems{};
+    std::vector<operations::cluster_problem> problems{};
     std::vector<std::string> warnings{};
     timestamp_ms checked_at{};
     std::vector<std::string> waiting{}; ///< why partitions have no leader

@@ -33,7 +33,7 @@ metadata::stop_verdict verdict_on_self(const admin_environment& environment) {
     return {{{"quorum", "the controller quorum has no leader"}}};
   const user_connection connection{*environment.console, security::principal::internal()};
   admin_client admin{connection.access(), stop_check_options};
-  auto facts = command::collect_stop_facts(admin);
+  auto facts = admin_requests::collect_stop_facts(admin);
   if (!facts)
     return {{{"unknown", "the state of the cluster is unknown: " + facts.error().message()}}};
   return metadata::check_stop(*facts, environment.self.value());

@@ -12,7 +12,7 @@
 
 #include <set>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 namespace {
 
@@ -220,4 +220,4 @@ result<void> delete_actor_definition(admin_client& admin, const std::string& nam
   return kafka_result(response->responses[0].error_code, response->responses[0].error_message);
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -6,7 +6,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 using actors_by_name = std::map<std::string, metadata::actor_definition>;
 
@@ -40,4 +40,4 @@ result<void> delete_actor(admin_client& admin, const std::string& name);
 /// Its instances commit and stop. Its offsets and topics stay.
 result<void> delete_actor_definition(admin_client& admin, const std::string& name);
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

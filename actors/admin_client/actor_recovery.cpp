@@ -6,7 +6,7 @@
 
 #include <troupe/blocking.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 std::int64_t wall_ms_of(const admin_client& admin) {
   const auto* clock = admin.access().clock;
@@ -333,4 +333,4 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -5,7 +5,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/start_point.hpp"
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 struct recovery_target {
   metadata::actor_definition actor; ///< of a job: its name, and the inputs that have commits
@@ -50,4 +50,4 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
 /// If it is interrupted, the actor reports lost state until the reset is repeated.
 result<void> reset_actor(admin_client& admin, const actor_reset& plan);
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 namespace {
 
@@ -54,4 +54,4 @@ result<std::vector<wire::client_counters>> measure_client_traffic(admin_client& 
   return rates;
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -5,7 +5,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 /// Requests and bytes per second over the next `interval_ms`, summed over the live brokers; the most bytes come first.
 result<std::vector<wire::client_counters>> measure_client_traffic(admin_client& admin, std::int64_t interval_ms);
@@ -16,4 +16,4 @@ Json client_traffic_json(const wire::client_counters& one) {
   return {{"user", one.user}, {"client_id", one.client_id}, {"connections", one.connections}, {"rates", rates}};
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -3,7 +3,7 @@
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/broker_errors.hpp"
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 namespace {
 
@@ -46,7 +46,7 @@ result<void> validate_on_all_brokers(admin_client& admin, wire::alter_link_reque
 
 } // namespace
 
-result<links::overview> describe_links(admin_client& admin, const wire::describe_links_request& request) {
+result<mirror::overview> describe_links(admin_client& admin, const wire::describe_links_request& request) {
   auto brokers = admin.live_brokers();
   if (!brokers)
     return fail(std::move(brokers));
@@ -67,7 +67,7 @@ result<links::overview> describe_links(admin_client& admin, const wire::describe
   }
   if (responses.empty())
     return tl::unexpected<error>{last};
-  auto all = links::merge(responses);
+  auto all = mirror::merge(responses);
   all.unreachable = std::move(unreachable);
   if (auto cluster = all.links.empty() ? admin_client::cluster_info{} : admin.describe_cluster())
     for (const auto& broker : cluster->brokers)
@@ -76,14 +76,14 @@ result<links::overview> describe_links(admin_client& admin, const wire::describe
   return all;
 }
 
-result<links::link_status> describe_link(admin_client& admin, const std::string& name,
-                                         const std::vector<std::string>& topics) {
+result<mirror::link_status> describe_link(admin_client& admin, const std::string& name,
+                                          const std::vector<std::string>& topics) {
   auto all = describe_links(admin, {name});
   if (!all)
     return fail(std::move(all));
   if (all->links.empty())
     return fail(errc::not_found, "there is no cluster link " + name + "; see `troupe link list`");
-  return links::status_of(*all, all->links.front(), topics);
+  return mirror::status_of(*all, all->links.front(), topics);
 }
 
 result<void> alter_link(admin_client& admin, metadata::link_action action, wire::alter_link_request request) {
@@ -104,4 +104,4 @@ result<void> alter_link(admin_client& admin, metadata::link_action action, wire:
       .and_then([&] { return verdict; });
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

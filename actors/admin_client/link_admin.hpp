@@ -7,16 +7,16 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 /// Merges the reports of all live brokers.
-result<links::overview> describe_links(admin_client& admin, const wire::describe_links_request& request = {});
+result<mirror::overview> describe_links(admin_client& admin, const wire::describe_links_request& request = {});
 
 /// Error: not_found. `topics` are patterns; see links::status_of.
-result<links::link_status> describe_link(admin_client& admin, const std::string& name,
-                                         const std::vector<std::string>& topics = {});
+result<mirror::link_status> describe_link(admin_client& admin, const std::string& name,
+                                          const std::vector<std::string>& topics = {});
 
 /// Before it creates or alters a link, every live broker logs in to the source.
 result<void> alter_link(admin_client& admin, metadata::link_action action, wire::alter_link_request request);
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

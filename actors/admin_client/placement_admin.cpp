@@ -3,7 +3,7 @@
 #include "actors/admin_client/routing.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 namespace {
 
@@ -117,4 +117,4 @@ result<std::vector<admin_client::topic_info>> list_established_replicas(admin_cl
   return topics;
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -6,7 +6,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 result<wire::move_report> describe_moves(admin_client& admin);
 
@@ -57,4 +57,4 @@ Json move_report_json(const wire::move_report& report) {
   return out;
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

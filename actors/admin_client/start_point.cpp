@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 result<offsets_by_partition> resolve_start(admin_client& client, const admin_client::topic_info& topic,
                                            const start_point& start, bool read_committed) {
@@ -63,4 +63,4 @@ result<offsets_by_partition> within_logs(admin_client& client, const admin_clien
   return wanted;
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

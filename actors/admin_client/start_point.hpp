@@ -3,7 +3,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 using offsets_by_partition = std::map<partition_id, offset>;
 
@@ -32,4 +32,4 @@ result<offsets_by_partition> new_offsets(admin_client& client, const admin_clien
 result<offsets_by_partition> within_logs(admin_client& client, const admin_client::topic_info& topic,
                                          offsets_by_partition wanted);
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

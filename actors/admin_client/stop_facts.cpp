@@ -8,7 +8,7 @@
 #include <charconv>
 #include <thread>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 namespace {
 
@@ -129,4 +129,4 @@ result<metadata::stop_facts> collect_stop_facts(admin_client& admin) {
   return add_stop_partitions(admin, facts).map([&] { return std::move(facts); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

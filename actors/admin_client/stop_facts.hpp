@@ -5,7 +5,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 using stop_nodes = std::map<std::int32_t, metadata::stop_facts::node>;
 
@@ -16,4 +16,4 @@ result<stop_nodes> observe_quorum(admin_client& admin);
 /// on the cluster, and Describe and DescribeConfigs on the topics.
 result<metadata::stop_facts> collect_stop_facts(admin_client& admin);
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

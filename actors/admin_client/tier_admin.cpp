@@ -5,7 +5,7 @@
 #include "runtime/metadata/deleted_names.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 namespace {
 
@@ -120,4 +120,4 @@ result<void> set_verifiers(admin_client& admin, const std::string& user,
   return {};
 }
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

@@ -10,7 +10,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::admin_requests {
 
 using tier_partition = wire::describe_tiers_response::partition;
 
@@ -47,4 +47,4 @@ result<std::set<std::string>> names_deleted(admin_client& admin, const std::stri
 result<void> set_verifiers(admin_client& admin, const std::string& user,
                            const std::map<metadata::scram_hash, metadata::scram_credential>& verifiers);
 
-} // namespace troupe::command
+} // namespace troupe::admin_requests

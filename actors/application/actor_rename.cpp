@@ -11,7 +11,7 @@
 #include "runtime/worker/intake/input_lanes.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -22,7 +22,7 @@ public:
       : admin_(admin), from_(std::move(from)), to_(std::move(to)) {}
 
   result<bool> run(bool is_dry_run) {
-    auto actor = find_actor(admin_, from_);
+    auto actor = admin_requests::find_actor(admin_, from_);
     if (!actor)
       return fail(std::move(actor));
     if (actor->is_queue())
@@ -32,23 +32,26 @@ public:
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
     auto paused = check_new_name().and_then([&] { return check_new_repartition_topic(*actor); }).and_then([&] {
-      return control_actor(admin_, from_, actor_control::pause, is_dry_run);
+      return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
     });
     if (!paused || is_dry_run)
       return paused.map([&] { return was_paused; });
-    return while_stopped(admin_, from_, [&] { return copy(*actor); })
+    return admin_requests::while_stopped(admin_, from_, [&] { return copy(*actor); })
         .and_then([&] {
-          return alter_actor(admin_, to_, {configs.begin(), configs.end()});
+          return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
         })
-        .and_then([&] { return delete_actor(admin_, from_); })
-        .and_then([&] { return was_paused ? result<void>{} : control_actor(admin_, to_, actor_control::resume); })
+        .and_then([&] { return admin_requests::delete_actor(admin_, from_); })
+        .and_then([&] {
+          return was_paused ? result<void>{}
+                            : admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume);
+        })
         .map([&] { return was_paused; });
   }
 
 private:
   /// Only what an interrupted rename has left may exist under the new name.
   result<void> check_new_name() {
-    auto existing = find_actor(admin_, to_);
+    auto existing = admin_requests::find_actor(admin_, to_);
     if (!existing && existing.error() != errc::not_found)
       return fail(std::move(existing));
     if (existing && !existing->paused)
@@ -165,7 +168,7 @@ private:
     auto earlier = original ? topic_if_any(admin_, name) : optional_topic{};
     if (!original || !earlier)
       return earlier;
-    auto settings = settings_of_topic(admin_, *original);
+    auto settings = admin_requests::settings_of_topic(admin_, *original);
     if (!settings)
       return fail(std::move(settings));
     settings->name = name;
@@ -227,4 +230,4 @@ result<bool> rename_actor(admin_client& admin, const std::string& from, const st
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -12,7 +12,7 @@
 
 #include <troupe/task.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -104,7 +104,8 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue; use `troupe group replay " + actor.name + "`"
                                                          : "it has no dead_letter_topic");
   const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
-  auto copy = [&, now_ms = wall_ms_of(admin)](const auto& letter, const auto& mark) -> result<letter_copy> {
+  auto copy = [&, now_ms = admin_requests::wall_ms_of(admin)](const auto& letter,
+                                                              const auto& mark) -> result<letter_copy> {
     auto made = copy_for_actor({actor, mark, now_ms, timer_inputs}, letter);
     if (!inputs && made.skipped_as == &replay_report::timers) // only their letters need the permission for this lookup
       return tl::unexpected{inputs.error()};
@@ -120,7 +121,7 @@ struct queue_replay {
   admin_client& admin;
   const std::string& group;
   const admin_client::share_positions& inputs;
-  std::int64_t now_ms = wall_ms_of(admin);
+  std::int64_t now_ms = admin_requests::wall_ms_of(admin);
 
   letter_copy copy_job(const client::named_partition& to, const client::received_record& job) const {
     auto headers = job.headers();
@@ -207,11 +208,11 @@ result<replay_report> replay_dead_letters(admin_client& admin, const std::string
 }
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, const replay_options& options) {
-  return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
+  return admin_requests::find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
     return replay_letters(admin, actor, options, inputs_for_timers(admin, actor)).map_error([&](const error& why) {
       return error{why.code, "cannot replay the dead letters of actor '" + name + "': " + why.detail};
     });
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -9,7 +9,7 @@
 #include "runtime/worker/intake/rescale_cuts.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -38,7 +38,7 @@ client::group_offset unread_position() {
 }
 
 result<void> require_keyed_type(admin_client& admin, const metadata::actor_definition& actor) {
-  auto workers = list_workers(admin);
+  auto workers = admin_requests::list_workers(admin);
   if (!workers)
     return fail(std::move(workers));
   std::erase_if(*workers, [&](const auto& host) { return std::ranges::count(host.types, actor.type) == 0; });
@@ -117,7 +117,8 @@ public:
       checked = plan(false);
     else if (checked)
       checked = await_upstream().and_then([this] {
-        return while_stopped(admin_, name_, [this] { return plan(true).and_then([this] { return carry_out(); }); });
+        return admin_requests::while_stopped(admin_, name_,
+                                             [this] { return plan(true).and_then([this] { return carry_out(); }); });
       });
     if (checked)
       return report_;
@@ -130,7 +131,7 @@ private:
   /// A record that is still on its way would land behind the cuts, and so behind later records of other inputs.
   result<void> await_upstream() {
     constexpr std::int64_t upstream_patience_ms = 600'000;
-    return list_actors(admin_).and_then([this](const actors_by_name& actors) {
+    return admin_requests::list_actors(admin_).and_then([this](const admin_requests::actors_by_name& actors) {
       auto earlier = with_upstream(actors, {name_});
       std::erase(earlier, name_);
       return earlier.empty() || !actors.at(name_).wait_for_upstream
@@ -140,7 +141,7 @@ private:
   }
 
   result<void> check() {
-    auto target = find_recovery_target(admin_, name_);
+    auto target = admin_requests::find_recovery_target(admin_, name_);
     if (!target)
       return fail(std::move(target));
     const auto& actor = target->actor;
@@ -190,7 +191,7 @@ private:
 
   result<void> check_other_readers() {
     for (const auto& input : growing_) {
-      auto readers = stateful_readers(admin_, input);
+      auto readers = admin_requests::stateful_readers(admin_, input);
       if (!readers)
         return fail(std::move(readers));
       std::erase(*readers, name_);
@@ -365,4 +366,4 @@ result<rescale_report> rescale_actor(admin_client& admin, const std::string& nam
   return actor_rescale{admin, name, std::move(choices), std::move(former_ends)}.run(only_checks);
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -9,7 +9,7 @@
 
 #include <troupe/actor_calls.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -33,7 +33,7 @@ public:
   result<void> run(worker::partition_offsets& passed) {
     if (actor_.is_queue())
       return poll([this] {
-        return queue_lag(admin_, actor_.name).and_then([](auto lags) {
+        return admin_requests::queue_lag(admin_, actor_.name).and_then([](auto lags) {
           return lags[worker::no_instance] > 0 ? fail(errc::busy, "its queue is not empty") : result<void>{};
         });
       });
@@ -69,10 +69,10 @@ private:
   }
 
   std::string find_blockage() {
-    if (const auto current = find_actor(admin_, actor_.name);
+    if (const auto current = admin_requests::find_actor(admin_, actor_.name);
         current ? current->paused : current.error() == errc::not_found)
       return current ? "it is paused until `troupe actor resume " + actor_.name + "`" : "it was deleted";
-    for (const auto& node : list_workers(admin_).value_or(std::vector<worker::node_report>{}))
+    for (const auto& node : admin_requests::list_workers(admin_).value_or(std::vector<worker::node_report>{}))
       for (const auto& one : node.instances)
         if (one.actor == actor_.name
             && (one.state == worker::instance_state::failed || one.needs_operator || one.is_state_lost
@@ -174,7 +174,8 @@ private:
 
 } // namespace
 
-std::vector<std::string> with_upstream(const actors_by_name& actors, const std::vector<std::string>& names) {
+std::vector<std::string> with_upstream(const admin_requests::actors_by_name& actors,
+                                       const std::vector<std::string>& names) {
   worker::actor_graph graph;
   for (const auto& [name, actor] : actors) {
     worker::actor_graph::actor node{name, actor.inputs, actor.outputs};
@@ -196,11 +197,12 @@ std::vector<std::string> with_upstream(const actors_by_name& actors, const std::
 result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<std::string> names,
                                               std::int64_t timeout_ms, const wait_observer& observe) {
   const poll_timer timer{&admin, timeout_ms};
-  auto actors = list_actors(admin);
+  auto actors = admin_requests::list_actors(admin);
   if (!actors)
     return fail(std::move(actors));
   for (const auto& name : names)
-    if (auto found = find_actor(admin, name).map([&](const auto& actor) { (*actors)[name] = actor; }); !found)
+    if (auto found = admin_requests::find_actor(admin, name).map([&](const auto& actor) { (*actors)[name] = actor; });
+        !found)
       return fail(std::move(found));
   if (names.empty())
     for (const auto& [name, actor] : *actors)
@@ -224,4 +226,4 @@ result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<s
   return stages;
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -3,10 +3,11 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 /// These actors and those whose records can reach them, from the first stage to the last.
-std::vector<std::string> with_upstream(const actors_by_name& actors, const std::vector<std::string>& names);
+std::vector<std::string> with_upstream(const admin_requests::actors_by_name& actors,
+                                       const std::vector<std::string>& names);
 
 /// Called often while the wait is for that actor.
 using wait_observer = std::function<void(const metadata::actor_definition&)>;
@@ -16,4 +17,4 @@ using wait_observer = std::function<void(const metadata::actor_definition&)>;
 result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<std::string> names,
                                               std::int64_t timeout_ms, const wait_observer& observe = {});
 
-} // namespace troupe::command
+} // namespace troupe::application_support

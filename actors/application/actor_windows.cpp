@@ -4,7 +4,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -35,12 +35,13 @@ result<void> store_close_request(admin_client& admin, const std::string& name, c
 } // namespace
 
 result<void> close_windows(admin_client& admin, const std::string& name, std::int64_t until_ms) {
-  auto target = find_recovery_target(admin, name);
+  auto target = admin_requests::find_recovery_target(admin, name);
   if (!target)
     return fail(std::move(target));
   if (target->actor.is_queue() || target->actor.inputs.empty())
     return fail(errc::invalid_argument, "actor '" + name + "' is a queue or has no inputs, so it has no windows");
-  return while_stopped(admin, name, [&] { return store_close_request(admin, name, target->actor.inputs, until_ms); });
+  return admin_requests::while_stopped(
+      admin, name, [&] { return store_close_request(admin, name, target->actor.inputs, until_ms); });
 }
 
 result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
@@ -51,4 +52,4 @@ result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -3,7 +3,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 /// Restarts the actor with the request in its committed offsets. Once everything that has entered is handled, each
 /// instance moves its watermark past its windows that end by `until_ms`. Later records for them are late.
@@ -13,4 +13,4 @@ result<void> close_windows(admin_client& admin, const std::string& name, std::in
 /// Whether an instance has yet to commit the results of that request.
 result<bool> is_closing_windows(admin_client& admin, const std::string& name);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -13,7 +13,7 @@
 
 #include <ranges>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -245,4 +245,4 @@ result<void> write_atomically(admin_client& admin, atomic_write write) {
   return ended;
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

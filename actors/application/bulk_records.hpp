@@ -7,7 +7,7 @@
 
 #include <chrono>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 /// Visits the committed records from `from` up to `end`, on another thread, and never after it has returned. It fails
 /// if nothing arrives within the admin client's timeout.
@@ -46,4 +46,4 @@ struct atomic_write {
 /// One transaction.
 result<void> write_atomically(admin_client& admin, atomic_write write);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

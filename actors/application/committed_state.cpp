@@ -9,7 +9,7 @@
 
 #include <troupe/blocking.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -130,4 +130,4 @@ client::offset_map with_marks(client::offset_map commits, const admin_client::to
   return commits;
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -5,7 +5,7 @@
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/worker/rescale/rescale_plan.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 using optional_topic = std::optional<admin_client::topic_info>;
 
@@ -36,4 +36,4 @@ result<committed_state> read_committed_state(admin_client& admin, const std::str
 client::offset_map with_marks(client::offset_map commits, const admin_client::topic_info& changelog,
                               admin_client::partition_offsets ends, const atomic_write::written_ends& written);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

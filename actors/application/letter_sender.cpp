@@ -8,7 +8,7 @@
 #include "runtime/security/crypto.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -234,4 +234,4 @@ result<replay_report> send_letters(admin_client& admin, const letter_source& sou
   return std::move(run.report);
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -6,7 +6,7 @@
 
 #include <troupe/record_batch.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 struct letter_copy {
   std::string topic{}; ///< empty: the letter is not sent back
@@ -28,4 +28,4 @@ struct letter_source {
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

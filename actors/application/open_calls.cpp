@@ -5,7 +5,7 @@
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -54,7 +54,7 @@ void add_cancellation(const listed_call& call, std::vector<client::new_record>& 
 } // namespace
 
 result<std::vector<listed_call>> list_calls(admin_client& admin, const std::string& actor, const call_filter& filter) {
-  if (auto target = find_recovery_target(admin, actor); !target || target->actor.is_queue())
+  if (auto target = admin_requests::find_recovery_target(admin, actor); !target || target->actor.is_queue())
     return target.map([](const auto&) { return std::vector<listed_call>{}; });
   return read_call_rows(admin, actor, false).map([&](const committed_state& state) {
     return calls_in(state, [&](const listed_call& call) {
@@ -86,7 +86,7 @@ result<std::vector<listed_call>> cancel_calls(admin_client& admin, const std::st
       add_cancellation(call, write.records[state->changelog->name]);
     return write_atomically(admin, std::move(write));
   };
-  return while_stopped(admin, actor, cancel).map([&] { return std::move(calls); });
+  return admin_requests::while_stopped(admin, actor, cancel).map([&] { return std::move(calls); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

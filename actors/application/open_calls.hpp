@@ -5,7 +5,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 /// A call must match all members that are set.
 struct call_filter {
@@ -29,4 +29,4 @@ result<std::vector<listed_call>> list_calls(admin_client& admin, const std::stri
 result<std::vector<listed_call>> cancel_calls(admin_client& admin, const std::string& actor,
                                               std::vector<listed_call> calls);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -5,7 +5,7 @@
 #include "runtime/worker/state/sized_text.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 result<std::vector<open_window>> read_open_windows(admin_client& admin, const std::string& actor,
                                                    const std::optional<std::string>& key,
@@ -15,7 +15,7 @@ result<std::vector<open_window>> read_open_windows(admin_client& admin, const st
   auto rows = actor_calls{admin.access()}.scan(actor, bound(""), bound("\xFF"), options);
   if (!rows)
     return fail(std::move(rows));
-  const auto definition = find_actor(admin, actor);
+  const auto definition = admin_requests::find_actor(admin, actor);
   const auto has_sketches = definition && definition->type == "aggregate"; // they follow the line with its result
   std::vector<open_window> windows;
   for (const auto& [entry, value] : *rows) {
@@ -28,4 +28,4 @@ result<std::vector<open_window>> read_open_windows(admin_client& admin, const st
   return windows;
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -4,7 +4,7 @@
 #include <troupe/actor_calls.hpp>
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 struct open_window {
   std::string key;
@@ -20,4 +20,4 @@ struct open_window {
 result<std::vector<open_window>> read_open_windows(admin_client& admin, const std::string& actor,
                                                    const std::optional<std::string>& key, troupe::read_options options);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

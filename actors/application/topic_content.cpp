@@ -6,7 +6,7 @@
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/state/state_store.hpp"
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 namespace {
 
@@ -64,4 +64,4 @@ result<bool> has_repartition_configs(admin_client& admin, const std::string& top
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::application_support

@@ -4,7 +4,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::application_support {
 
 enum class topic_content : std::uint8_t {
   empty,
@@ -19,4 +19,4 @@ result<topic_content> repartition_content(admin_client& admin, const std::string
 /// Whether the topic has the configs with which every release creates a repartition topic.
 result<bool> has_repartition_configs(admin_client& admin, const std::string& topic);
 
-} // namespace troupe::command
+} // namespace troupe::application_support

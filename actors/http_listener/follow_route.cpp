@@ -111,7 +111,7 @@ void respond_with_stream(route_context& context, const route_call& call, const s
 class start_lookup : public std::enable_shared_from_this<start_lookup> {
 public:
   start_lookup(route_context& context, route_call call, std::shared_ptr<stream_source> source,
-               const metadata::topic& topic, command::start_point start)
+               const metadata::topic& topic, admin_requests::start_point start)
       : context_(context), call_(std::move(call)), source_(std::move(source)), start_(start),
         found_(topic.partitions.size()), deadline_ms_(now_ms() + call_timeout_ms) {}
 
@@ -142,7 +142,7 @@ public:
   }
 
 private:
-  using kind = command::start_point::kind;
+  using kind = admin_requests::start_point::kind;
 
   std::int64_t now_ms() const { return context_.node.clock->monotonic_ns() / ns_per_ms; }
 
@@ -184,7 +184,7 @@ private:
   route_context& context_;
   route_call call_;
   std::shared_ptr<stream_source> source_;
-  command::start_point start_;
+  admin_requests::start_point start_;
   std::vector<std::int64_t> found_;
   std::vector<std::int64_t> ends_;
   std::int64_t deadline_ms_;
@@ -223,7 +223,7 @@ void follow_topic(route_context& context, route_call call) {
     return respond_with_stream(context, call, source, *position);
   if (position || !last_id.empty())
     return call.respond(admin::refusal(400, "'" + from + "' is not the id of an event of this topic"));
-  const auto start = command::parse_start(from);
+  const auto start = operations::parse_start(from);
   if (!start)
     return call.respond(admin::refusal(400, start.error().detail + "; or the id of an event"));
   std::make_shared<start_lookup>(context, std::move(call), std::move(source), *topic, *start)->request();

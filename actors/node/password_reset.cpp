@@ -119,7 +119,7 @@ result<void> apply_password_reset(const caf::actor& listener, const security::pr
     return fail(errc::busy, "the node is not ready: see its log");
   const auto connection = remote::connect_in_node(listener->home_system(), listener, caller);
   admin_client client{connection.access()};
-  return command::expect_user(client, request.user, false).and_then([&](const security_admin::user_info& known) {
+  return operations::expect_user(client, request.user, false).and_then([&](const security_admin::user_info& known) {
     config::user_entry user;
     user.name = request.user;
     user.mechanisms.clear();
@@ -127,7 +127,7 @@ result<void> apply_password_reset(const caf::actor& listener, const security::pr
       user.mechanisms.push_back(hash);
       user.iterations = std::max(user.iterations, credential.iterations);
     }
-    return command::write_user(client, user, request.password, request.is_dry_run);
+    return operations::write_user(client, user, request.password, request.is_dry_run);
   });
 }
 

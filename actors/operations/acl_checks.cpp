@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 result<std::vector<security::acl_binding>> check_new_acls(std::vector<security::acl_binding> acls) {
   auto is_legal = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
@@ -23,4 +23,4 @@ std::set<std::string> acl_warnings(const std::vector<security::acl_binding>& acl
   return warnings;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Refuses one that can match no topic.
 result<std::vector<security::acl_binding>> check_new_acls(std::vector<security::acl_binding> acls);
@@ -13,4 +13,4 @@ result<std::vector<security::acl_binding>> check_new_acls(std::vector<security::
 /// For the other names that look like a list or a pattern, but are literal.
 std::set<std::string> acl_warnings(const std::vector<security::acl_binding>& acls);
 
-} // namespace troupe::command
+} // namespace troupe::operations

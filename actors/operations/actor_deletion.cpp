@@ -8,7 +8,7 @@
 #include "runtime/topology/plan.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -17,7 +17,7 @@ bool names_topic(const metadata::actor_definition& actor, const std::string& top
 }
 
 result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan) {
-  const auto actors = list_actors(admin);
+  const auto actors = admin_requests::list_actors(admin);
   if (!actors)
     return fail(actors.error().code, actors.error().detail);
   for (const auto& [name, other] : *actors)
@@ -74,33 +74,37 @@ result<bool> is_users_changelog(admin_client& admin, const std::string& actor, b
     return false;
   if (!may_keep_state)
     return true;
-  return is_referred_to.and_then([&](bool) { return changelog_content(admin, topic); }).map([](topic_content content) {
-    return content == topic_content::of_user;
-  });
+  return is_referred_to.and_then([&](bool) { return application_support::changelog_content(admin, topic); })
+      .map([](application_support::topic_content content) {
+        return content == application_support::topic_content::of_user;
+      });
 }
 
 /// The commits cannot decide this, because they also refer to a former input and to the dead-letter topic.
 bool is_users_repartition(admin_client& admin, const std::string& actor) {
   const auto topic = metadata::repartition_topic(actor);
-  if (find_actor(admin, actor).map([&](const auto& found) { return names_topic(found, topic); }).value_or(false))
+  if (admin_requests::find_actor(admin, actor)
+          .map([&](const auto& found) { return names_topic(found, topic); })
+          .value_or(false))
     return true;
-  if (!topic_if_any(admin, topic).value_or(std::nullopt))
+  if (!application_support::topic_if_any(admin, topic).value_or(std::nullopt))
     return false;
-  const auto is_created_by_actor = has_repartition_configs(admin, topic);
+  const auto is_created_by_actor = application_support::has_repartition_configs(admin, topic);
   if (is_created_by_actor.value_or(false))
     return false;
-  const auto content = repartition_content(admin, topic);
-  return content ? *content == topic_content::of_user : is_created_by_actor.has_value();
+  const auto content = application_support::repartition_content(admin, topic);
+  return content ? *content == application_support::topic_content::of_user : is_created_by_actor.has_value();
 }
 
 /// Whether the repartition topic has forwarded records, although no commit refers to it.
 bool has_orphaned_forwards(admin_client& admin, const std::string& actor) {
   const auto topic = metadata::repartition_topic(actor);
   return may_have_users_records(admin, actor, topic).value_or(false)
-         && repartition_content(admin, topic).value_or(topic_content::empty) == topic_content::of_actor;
+         && application_support::repartition_content(admin, topic).value_or(application_support::topic_content::empty)
+                == application_support::topic_content::of_actor;
 }
 
-void identify_changelog(admin_client& admin, bool may_keep_state, actor_reset& plan) {
+void identify_changelog(admin_client& admin, bool may_keep_state, admin_requests::actor_reset& plan) {
   const auto topic = plan.changelog->name;
   const auto is_users = is_users_changelog(admin, plan.name, may_keep_state);
   if (!is_users) { // a reset needs neither Read on the changelog nor a leader for it
@@ -113,7 +117,7 @@ void identify_changelog(admin_client& admin, bool may_keep_state, actor_reset& p
   }
 }
 
-void identify_repartition(admin_client& admin, actor_reset& plan) {
+void identify_repartition(admin_client& admin, admin_requests::actor_reset& plan) {
   const auto topic = metadata::repartition_topic(plan.name);
   plan.has_users_repartition = is_users_repartition(admin, plan.name);
   plan.has_orphaned_forwards = !plan.has_users_repartition && has_orphaned_forwards(admin, plan.name);
@@ -126,7 +130,7 @@ void identify_repartition(admin_client& admin, actor_reset& plan) {
 } // namespace
 
 result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state) {
-  auto actor = find_actor(admin, name);
+  auto actor = admin_requests::find_actor(admin, name);
   if (!actor)
     return fail(std::move(actor));
   actor_deletion plan{std::move(*actor), deletes_state, {name}};
@@ -135,7 +139,7 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
   for (const auto& topic : {metadata::changelog_topic(name), metadata::repartition_topic(name)}) {
     if (plan.actor.is_queue() || names_topic(plan.actor, topic)) // a topic of that name is then the user's
       continue;
-    auto found = topic_if_any(admin, topic);
+    auto found = application_support::topic_if_any(admin, topic);
     if (!found && deletes_state)
       return fail(std::move(found));
     if (!found || !found->has_value())
@@ -162,7 +166,7 @@ result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& p
 result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan) {
   const auto& name = plan.actor.name;
   if (!plan.deletes_state)
-    return delete_actor_definition(admin, name);
+    return admin_requests::delete_actor_definition(admin, name);
   // A denial halfway would leave offsets without their state.
   if (auto allowed = check_may_delete_actor(admin, plan); !allowed)
     return allowed;
@@ -172,10 +176,10 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
         return deleted;
     return {};
   };
-  if (auto paused = control_actor(admin, name, actor_control::pause); !paused)
+  if (auto paused = admin_requests::control_actor(admin, name, admin_requests::actor_control::pause); !paused)
     return paused;
-  return while_stopped(admin, name, delete_topics)
-      .and_then([&] { return delete_actor(admin, name); })
+  return admin_requests::while_stopped(admin, name, delete_topics)
+      .and_then([&] { return admin_requests::delete_actor(admin, name); })
       .map_error([&](const error& why) {
         const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
         const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
@@ -183,7 +187,7 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
       });
 }
 
-actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state) {
+admin_requests::actor_reset identify_state(admin_client& admin, admin_requests::actor_reset plan, bool may_keep_state) {
   if (plan.changelog)
     identify_changelog(admin, may_keep_state, plan);
   if (plan.offsets && !plan.is_queue)
@@ -191,4 +195,4 @@ actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_
   return plan;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

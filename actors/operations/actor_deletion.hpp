@@ -3,7 +3,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct actor_deletion {
   metadata::actor_definition actor;
@@ -22,6 +22,6 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
 
 /// Corrects a reset where the actor's commits mislead. It spares a user's NAME-changelog or NAME-repartition, and
 /// includes the actor's own repartition topic. `may_keep_state` is false if the actor's type is known to keep no state.
-actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state);
+admin_requests::actor_reset identify_state(admin_client& admin, admin_requests::actor_reset plan, bool may_keep_state);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 std::string full_disks_text(const std::vector<std::int32_t>& nodes) {
   std::vector<std::string> ids;
@@ -35,4 +35,4 @@ std::vector<std::string> actor_obstacles(const metadata::actor_definition& actor
   return found;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// "the disk of node 1 is full", or nothing without a node.
 std::string full_disks_text(const std::vector<std::int32_t>& nodes);
@@ -16,4 +16,4 @@ std::vector<std::string> actor_obstacles(const metadata::actor_definition& actor
                                          const std::vector<worker::node_report>& workers,
                                          const std::string& full_disks);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/security/crypto.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -62,4 +62,4 @@ std::optional<std::string> format_bytes(byte_format format, std::string_view dat
   return std::to_string(static_cast<std::int64_t>(bits));
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

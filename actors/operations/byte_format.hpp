@@ -6,7 +6,7 @@
 #include <map>
 #include <optional>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 enum class byte_format : std::uint8_t { text, hex, base64, int16, int32, int64 };
 
@@ -17,4 +17,4 @@ result<std::string> parse_bytes(byte_format format, std::string_view text);
 /// Nothing if the size is not the integer's.
 std::optional<std::string> format_bytes(byte_format format, std::string_view data);
 
-} // namespace troupe::command
+} // namespace troupe::operations

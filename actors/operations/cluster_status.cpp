@@ -4,7 +4,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/net/address.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -167,4 +167,4 @@ std::vector<std::string> warnings_of(const cluster_status& status) {
   return warnings;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

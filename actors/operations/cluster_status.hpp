@@ -4,7 +4,7 @@
 #include <array>
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// A node's data directory as it tells of it.
 struct disk_status {
@@ -117,4 +117,4 @@ struct status_options {
 /// Everything but `admin`. What the user may not see is left out.
 result<cluster_status> read_cluster_status(admin_client& client, const status_options& options = {});
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -35,7 +35,7 @@ void take_under_min_isr(admin_client& client, const std::vector<admin_client::to
   for (auto& topic : topics) {
     if (!lacks_replicas(topic))
       continue;
-    if (described || !is_unavailable(described.error())) // one timeout, not one for each topic
+    if (described || !admin_requests::is_unavailable(described.error())) // one timeout, not one for each topic
       described = client.describe_configs({.name = topic.name});
     auto configs = described.value_or(std::vector<admin_client::config_entry>{});
     for (auto& partition : topic.partitions)
@@ -95,7 +95,7 @@ result<cluster_view> look_at_partitions(admin_client& client) {
   cluster_view view;
   if (auto asked = take_brokers(client, view); !asked)
     return fail(std::move(asked));
-  auto topics = list_established_replicas(client);
+  auto topics = admin_requests::list_established_replicas(client);
   if (!topics)
     return fail(std::move(topics));
   count_partitions(*topics, view);
@@ -107,11 +107,11 @@ result<cluster_view> look_at_everything(admin_client& client) {
   auto view = look_at_partitions(client);
   if (!view || view->under_replicated.count == 0)
     return view;
-  auto topics = list_established_replicas(client);
+  auto topics = admin_requests::list_established_replicas(client);
   if (!topics)
     return fail(std::move(topics));
   take_under_min_isr(client, *topics, *view);
   return view;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/operations/cluster_status.hpp"
 #include "runtime/wire/move_report.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct broker_row {
   std::int32_t id = -1;
@@ -53,4 +53,4 @@ result<cluster_view> look_at_everything(admin_client& client);
 /// How many in-sync replicas acks=all needs for a partition of the topic that has so many replicas.
 std::size_t required_in_sync(const std::vector<admin_client::config_entry>& topic_configs, std::size_t replicas);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -11,7 +11,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -77,16 +77,20 @@ discard_list uncounted(const std::string& topic, const error& why) {
   return {"Topic '" + topic + "' may lose records, which cannot be counted: " + why.detail};
 }
 
-discard_list discards_before(admin_client& admin, const std::string& name, const start_point& where) {
+discard_list discards_before(admin_client& admin, const std::string& name, const admin_requests::start_point& where) {
   auto topic = admin.describe_topic(name);
-  auto before = topic.and_then([&](const auto& found) { return resolve_start(admin, found, where); });
+  auto before = topic.and_then([&](const auto& found) { return admin_requests::resolve_start(admin, found, where); });
   return before ? record_discards(admin, *topic, *before) : uncounted(name, before.error());
 }
 
 /// Of the partitions that upload to the object store.
-std::vector<tier_partition> uploading_partitions(admin_client& admin, const std::string& topic) {
-  auto partitions = describe_tiers(admin, std::vector{topic}).value_or(tier_overview{}).topics[topic].partitions;
-  std::erase_if(partitions, [](const tier_partition& one) { return one.state.kind == 0 && !one.has_report; });
+std::vector<admin_requests::tier_partition> uploading_partitions(admin_client& admin, const std::string& topic) {
+  auto partitions = admin_requests::describe_tiers(admin, std::vector{topic})
+                        .value_or(admin_requests::tier_overview{})
+                        .topics[topic]
+                        .partitions;
+  std::erase_if(partitions,
+                [](const admin_requests::tier_partition& one) { return one.state.kind == 0 && !one.has_report; });
   return partitions;
 }
 
@@ -104,7 +108,7 @@ discard_list expired_by(admin_client& admin, const std::string& topic, const adm
       || (discarded_by("retention.ms", after("retention.ms"), before).empty()
           && discarded_by("cleanup.policy", after("cleanup.policy"), before).empty()))
     return {};
-  return discards_before(admin, topic, {start_point::kind::at_time, now_ms - retention_ms});
+  return discards_before(admin, topic, {admin_requests::start_point::kind::at_time, now_ms - retention_ms});
 }
 
 } // namespace
@@ -141,7 +145,7 @@ discard_list config_discards(const admin_client& admin, const admin_client::reso
                              const admin_client::config_changes& changes) {
   auto client = counting_client(admin);
   auto before = configs_in_effect(client, of);
-  if (!before && !is_unavailable(before.error()))
+  if (!before && !admin_requests::is_unavailable(before.error()))
     return {};
   auto warnings = discard_warnings(changes, before.value_or(config_list{})); // unknown limits count as unlimited
   if (before && of.type == admin_client::resource_type::topic)
@@ -155,12 +159,12 @@ discard_list valid_config_discards(admin_client& admin, const admin_client::reso
   if (warnings.empty())
     return warnings;
   auto valid = admin.alter_configs(of, changes, true).and_then(&admin_client::outcome::to_result);
-  return valid || is_unavailable(valid.error()) ? warnings : discard_list{};
+  return valid || admin_requests::is_unavailable(valid.error()) ? warnings : discard_list{};
 }
 
 discard_list topic_discards(const admin_client& admin, const std::string& topic) {
   auto client = counting_client(admin);
-  return discards_before(client, topic, {start_point::kind::at_offset, no_offset.value()});
+  return discards_before(client, topic, {admin_requests::start_point::kind::at_offset, no_offset.value()});
 }
 
 discard_list record_discards(const admin_client& admin, const admin_client::topic_info& topic,
@@ -195,4 +199,4 @@ discard_list record_discards(const admin_client& admin, const admin_client::topi
   return {text};
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 using discard_list = std::vector<std::string>;
 
@@ -28,4 +28,4 @@ discard_list record_discards(const admin_client& admin, const admin_client::topi
 /// Counting takes several requests, so a command counts the records of at most this many topics.
 constexpr std::size_t counted_topics_max = 20;
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -51,4 +51,4 @@ preview_elections(admin_client& admin, const admin_client::partitions_by_topic& 
   return all;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

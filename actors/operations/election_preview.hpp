@@ -3,7 +3,7 @@
 
 #include "actors/operations/replica_logs.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct election_preview {
   struct replica {
@@ -21,4 +21,4 @@ struct election_preview {
 result<std::vector<election_preview>>
 preview_elections(admin_client& admin, const admin_client::partitions_by_topic& partitions, bool is_unclean);
 
-} // namespace troupe::command
+} // namespace troupe::operations

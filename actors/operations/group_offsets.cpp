@@ -6,13 +6,14 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
 /// `given` is what a shift starts from, or the offsets to set.
-result<offsets_by_partition> target_offsets(admin_client& admin, const offset_reset& request, const std::string& name,
-                                            offsets_by_partition given) {
+result<admin_requests::offsets_by_partition> target_offsets(admin_client& admin, const offset_reset& request,
+                                                            const std::string& name,
+                                                            admin_requests::offsets_by_partition given) {
   auto topic = admin.describe_topic(name);
   if (!topic)
     return fail(std::move(topic));
@@ -22,8 +23,8 @@ result<offsets_by_partition> target_offsets(admin_client& admin, const offset_re
   std::erase_if(topic->partitions, [&](const auto& one) { return is_left_out(one.partition); });
   if (topic->partitions.empty())
     return fail(errc::not_found, "topic '" + name + "' has none of these partitions");
-  if (const auto* where = std::get_if<start_point>(&request.target))
-    return new_offsets(admin, *topic, *where);
+  if (const auto* where = std::get_if<admin_requests::start_point>(&request.target))
+    return admin_requests::new_offsets(admin, *topic, *where);
   std::erase_if(given, [&](const auto& one) { return one.second == no_offset || is_left_out(one.first); });
   if (given.empty())
     return fail(errc::not_found, "there are no offsets for topic '" + name + "' to start from");
@@ -31,7 +32,7 @@ result<offsets_by_partition> target_offsets(admin_client& admin, const offset_re
     for (auto& [partition, at] : given)
       at = at + std::min(shift->records, INT64_MAX - at.value());
   std::erase_if(topic->partitions, [&](const auto& one) { return !given.contains(one.partition); });
-  return within_logs(admin, *topic, std::move(given));
+  return admin_requests::within_logs(admin, *topic, std::move(given));
 }
 
 } // namespace
@@ -49,9 +50,9 @@ result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const 
 }
 
 discard_list offset_discards(admin_client& admin, const std::string& group, const std::vector<std::string>& topics) {
-  auto offsets = (topics.empty() ? check_without_members(admin, group) : admin.describe_group(group))
+  auto offsets = (topics.empty() ? admin_requests::check_without_members(admin, group) : admin.describe_group(group))
                      .and_then([&](const auto& found) { return offsets_of_group(admin, found); });
-  if (!offsets && is_unavailable(offsets.error()))
+  if (!offsets && admin_requests::is_unavailable(offsets.error()))
     return {"Group '" + group + "' may lose offsets, which cannot be read now."};
   std::size_t count = 0;
   for (const auto& [topic, partitions] : offsets.value_or(admin_client::topic_offsets{}))
@@ -73,7 +74,7 @@ discard_list offset_reset_plan::discards() const {
 }
 
 result<void> delete_group(admin_client& admin, const std::string& group, bool is_dry_run) {
-  auto found = check_without_members(admin, group);
+  auto found = admin_requests::check_without_members(admin, group);
   if (!found && found.error() == errc::group_not_empty)
     found.error().detail += " (NON_EMPTY_GROUP)";
   else if (!is_dry_run)
@@ -94,7 +95,7 @@ result<void> offset_reset_plan::apply(admin_client& admin, bool is_dry_run) cons
 
 result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_reset& request,
                                             const std::function<bool()>& has_time) {
-  auto found = check_without_members(admin, request.group);
+  auto found = admin_requests::check_without_members(admin, request.group);
   if (!found && found.error() != errc::not_found)
     return fail(std::move(found));
   offset_reset_plan plan{request.group, found.has_value(), found ? found->is_share() : request.is_queue};
@@ -127,4 +128,4 @@ result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_re
   return plan;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

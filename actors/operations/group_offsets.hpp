@@ -6,7 +6,7 @@
 
 #include <variant>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// The committed offsets, or a share group's start offsets.
 result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group);
@@ -23,7 +23,7 @@ struct offset_shift {
 
 struct offset_reset {
   std::string group{};
-  std::variant<start_point, offset_shift, admin_client::topic_offsets> target{};
+  std::variant<admin_requests::start_point, offset_shift, admin_client::topic_offsets> target{};
   std::vector<std::string> topics{};      ///< empty: all that have offsets
   std::vector<std::int32_t> partitions{}; ///< empty: all
   bool is_queue = false;                  ///< a missing group becomes a share group
@@ -44,4 +44,4 @@ struct offset_reset_plan {
 result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_reset& request,
                                             const std::function<bool()>& has_time = {});
 
-} // namespace troupe::command
+} // namespace troupe::operations

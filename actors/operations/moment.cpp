@@ -10,7 +10,7 @@
 #include <chrono>
 #include <thread>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 std::int64_t monotonic_ns() noexcept {
   static const system_clock clock;
@@ -39,4 +39,4 @@ timestamp_ms wall_time(const admin_client& admin) {
   return admin.access().clock ? admin.access().clock->wall() : wall_time();
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <string_view>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 std::string with_commas(std::uint64_t number) {
   auto digits = std::to_string(number);
@@ -23,4 +23,4 @@ std::string bytes_for_people(double size) {
   return std::string{text} + ' ' + std::string{units[unit]};
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// 1234567 -> "1,234,567"
 std::string with_commas(std::uint64_t number);
@@ -33,4 +33,4 @@ public:
   virtual void warn(const std::string& /*text*/) {}
 };
 
-} // namespace troupe::command
+} // namespace troupe::operations

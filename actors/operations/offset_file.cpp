@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <array>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -126,4 +126,4 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
   return status.map([&] { return std::move(offsets); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -10,7 +10,7 @@
 #include "runtime/wire/end_txn.hpp"
 #include "runtime/wire/metadata.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -109,7 +109,7 @@ bool is_hidden_topic(admin_client& admin, const std::string& topic) {
 }
 
 result<void> check_may_alter_cluster(admin_client& admin) {
-  if (auto quorum = admin.describe_quorum(); !quorum && is_unavailable(quorum.error()))
+  if (auto quorum = admin.describe_quorum(); !quorum && admin_requests::is_unavailable(quorum.error()))
     return fail(std::move(quorum));
   return check_permissions(admin, {{acl_operation::alter, acl_resource::cluster}});
 }
@@ -126,7 +126,7 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
                                     const std::string& new_name) {
   using op = acl_operation;
   using on = acl_resource;
-  auto target = find_recovery_target(admin, name);
+  auto target = admin_requests::find_recovery_target(admin, name);
   if (!target)
     return fail(std::move(target));
   const auto& owner = change == actor_change::rename ? new_name : name;
@@ -138,17 +138,18 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
   };
   need_if(target->is_placed && !target->actor.paused, {op::alter, on::cluster});
   need_if(owner != name, {op::remove, on::group, name});
-  for (const auto& id : {move_transaction(owner), move_transaction(name)})
+  for (const auto& id : {application_support::move_transaction(owner), application_support::move_transaction(name)})
     need_if(writes, {op::write, on::transactional_id, id});
   // A change that writes state first aborts the transactions of the instances.
-  const auto instances = partitions_of(topic_if_any(admin, metadata::changelog_topic(name)).value_or(std::nullopt));
+  const auto instances = application_support::partitions_of(
+      application_support::topic_if_any(admin, metadata::changelog_topic(name)).value_or(std::nullopt));
   for (auto instance = 0; instance < instances; ++instance)
     need_if(writes, {op::write, on::transactional_id, name + '-' + std::to_string(instance)});
   for (const auto& [topic, written] :
        {std::pair{metadata::changelog_topic(name), metadata::changelog_topic(owner)},
         std::pair{metadata::repartition_topic(name), metadata::repartition_topic(owner)}}) {
-    const auto found = topic_if_any(admin, topic);
-    if (!found && is_unavailable(found.error()))
+    const auto found = application_support::topic_if_any(admin, topic);
+    if (!found && admin_requests::is_unavailable(found.error()))
       return fail(found.error().code, found.error().detail);
     const auto is_changelog = topic == metadata::changelog_topic(name);
     const auto is_used = found && found->has_value() && (is_changelog || change != actor_change::cancel);
@@ -170,7 +171,7 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
 }
 
 result<void> check_may_replay(admin_client& admin, const std::string& name, const std::string& group,
-                              const replay_report& letters) {
+                              const application_support::replay_report& letters) {
   std::vector<needed_permission> needed{{acl_operation::write, acl_resource::transactional_id, name + "-replay"},
                                         {acl_operation::read, acl_resource::group, group}};
   for (const auto& [topic, count] : letters.records)
@@ -178,4 +179,4 @@ result<void> check_may_replay(admin_client& admin, const std::string& name, cons
   return check_permissions(admin, needed);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

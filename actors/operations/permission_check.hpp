@@ -5,7 +5,7 @@
 #include "runtime/security/acl.hpp"
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 using security::acl_operation;
 using security::acl_resource;
@@ -49,6 +49,6 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
                                     const std::string& new_name = {});
 /// For sending dead letters back. `group` keeps the position in them.
 result<void> check_may_replay(admin_client& admin, const std::string& name, const std::string& group,
-                              const replay_report& letters);
+                              const application_support::replay_report& letters);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/wire/refill_replica.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -87,4 +87,4 @@ result<bool> is_refilled(admin_client& admin, const refill_target& target, leade
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct refill_target {
   std::string topic;
@@ -26,4 +26,4 @@ result<leader_epoch> begin_refill(admin_client& admin, const refill_target& targ
 
 result<bool> is_refilled(admin_client& admin, const refill_target& target, leader_epoch emptied_in);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -2,7 +2,7 @@
 
 #include "runtime/wire/describe_log_dirs.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -39,4 +39,4 @@ std::string offsets_text(offset from, offset end) {
   return from < end ? std::to_string(from.value()) + " to " + std::to_string(end.value() - 1) : "none";
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// By topic, partition and broker.
 using replica_logs = std::map<std::tuple<std::string, partition_id, std::int32_t>, storage::log_outline>;
@@ -16,4 +16,4 @@ replica_logs describe_replica_logs(admin_client& admin, const admin_client::part
 /// "10 to 19", or "none".
 std::string offsets_text(offset from, offset end);
 
-} // namespace troupe::command
+} // namespace troupe::operations

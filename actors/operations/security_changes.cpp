@@ -3,7 +3,7 @@
 #include "actors/operations/permission_check.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 result<security_admin::user_info> expect_user(admin_client& admin, const std::string& name, bool is_new) {
   auto users = security_admin{admin}.list_users();
@@ -67,4 +67,4 @@ result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_
   return security_admin{admin}.delete_acls(filters);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "config/cluster/security_entries.hpp"
 #include <troupe/security_admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// The user's credentials. Error: it exists although `is_new`, or the reverse.
 result<security_admin::user_info> expect_user(admin_client& admin, const std::string& name, bool is_new);
@@ -24,4 +24,4 @@ result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run
 /// Exactly these. Returns those that are removed.
 result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 std::optional<std::int64_t> parse_date(std::string_view text) {
   if (text.ends_with('Z'))
@@ -15,12 +15,12 @@ std::optional<std::int64_t> parse_date(std::string_view text) {
   return std::nullopt;
 }
 
-result<start_point> parse_start(std::string_view text) {
-  using enum start_point::kind;
+result<admin_requests::start_point> parse_start(std::string_view text) {
+  using enum admin_requests::start_point::kind;
   if (text == "beginning" || text == "earliest")
-    return start_point{beginning, 0};
+    return admin_requests::start_point{beginning, 0};
   if (text == "end" || text == "latest")
-    return start_point{end, 0};
+    return admin_requests::start_point{end, 0};
   if (text.starts_with('@')) {
     auto time = config::parse_integer(text.substr(1));
     if (!time && text.starts_with("@-"))
@@ -29,13 +29,14 @@ result<start_point> parse_start(std::string_view text) {
     if (!time)
       time = parse_date(text.substr(1));
     if (time && *time >= 0)
-      return start_point{at_time, *time};
+      return admin_requests::start_point{at_time, *time};
   } else if (auto number = config::parse_integer(text); number && *number != INT64_MIN) {
-    return text.starts_with('-') ? start_point{before_end, -*number} : start_point{at_offset, *number};
+    return text.starts_with('-') ? admin_requests::start_point{before_end, -*number}
+                                 : admin_requests::start_point{at_offset, *number};
   }
   return fail(errc::invalid_argument, "'" + std::string{text}
                                           + "' is not a valid position: use beginning, end, an offset, -N for the last "
                                             "N, @-15m, @MILLISECONDS or @2026-01-31T12:00:00Z");
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

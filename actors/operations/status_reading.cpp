@@ -16,7 +16,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -58,7 +58,7 @@ node_status describe_node(admin_client& client, const broker_row& broker, const 
 /// Returns whether there is a report. A cluster without the feature, or a user without the permission, gets no warning.
 template <class Report>
 bool has_report(const result<Report>& report, const std::string& subject, cluster_status& status) {
-  if (!report && is_unavailable(report.error()))
+  if (!report && admin_requests::is_unavailable(report.error()))
     status.warnings.push_back(subject + " could not be checked: " + report.error().detail);
   if constexpr (requires { report->unreachable; })
     if (report && !report->unreachable.empty())
@@ -66,15 +66,15 @@ bool has_report(const result<Report>& report, const std::string& subject, cluste
   return report.has_value();
 }
 
-std::vector<std::string> failed_links(links::overview all) {
+std::vector<std::string> failed_links(mirror::overview all) {
   std::vector<std::string> failed;
   all.unreachable.clear();
   all.sick.clear();
   for (const auto& link : all.links) {
-    auto status = links::status_of(all, link);
+    auto status = mirror::status_of(all, link);
     if (!status.has_failed())
       continue;
-    std::ranges::stable_partition(status.problems, &links::problem::has_failed);
+    std::ranges::stable_partition(status.problems, &mirror::problem::has_failed);
     auto worst = status.problems.front();
     worst.advice = "see `troupe link status " + link.name + '`';
     failed.push_back("cluster link " + link.name + ": " + worst.text());
@@ -84,20 +84,20 @@ std::vector<std::string> failed_links(links::overview all) {
 
 /// The list is empty on Apache Kafka, and fails for a user who may not see the actors.
 void check_actors(admin_client& client, cluster_status& status) {
-  if (auto actors = list_actors(client); has_report(actors, "the actors", status) && !actors->empty())
-    if (auto workers = list_workers(client); has_report(workers, "the actors", status)) {
+  if (auto actors = admin_requests::list_actors(client); has_report(actors, "the actors", status) && !actors->empty())
+    if (auto workers = admin_requests::list_workers(client); has_report(workers, "the actors", status)) {
       status.actor_problems = topology::actor_problems(*workers, *actors);
       if (status.actor_problems.empty() && status.missing.empty())
-        status.actor_problems = unassigned_instances(client, *actors, *workers);
+        status.actor_problems = admin_requests::unassigned_instances(client, *actors, *workers);
       for (const auto& [name, actor] : *actors)
-        std::ranges::move(topology::actor_warnings(*workers, actor, wall_ms_of(client)),
+        std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client)),
                           std::back_inserter(status.warnings));
     }
 }
 
 void check_dead_letters(admin_client& client, cluster_status& status) {
-  for (const auto& [name, actor] : list_actors(client).value_or(actors_by_name{}))
-    if (auto waiting = count_waiting_letters(client, actor);
+  for (const auto& [name, actor] : admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{}))
+    if (auto waiting = application_support::count_waiting_letters(client, actor);
         has_report(waiting, "the dead letters of actor " + name, status) && *waiting > 0)
       status.warnings.push_back("actor " + actor.name + " has dead letters in topic '" + actor.dead_letter_topic
                                 + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
@@ -129,10 +129,10 @@ void check_queues(admin_client& client, cluster_status& status) {
       status.warnings.push_back("share group " + name + " has " + counted(failures->waiting, "job")
                                 + " waiting for a retry, the oldest since "
                                 + utc_text(timestamp_ms{failures->waiting_since_ms}));
-    if (failures->discarded > 0 && wall_ms_of(client) - failures->discarded_at_ms < loss_warning_ms)
+    if (failures->discarded > 0 && admin_requests::wall_ms_of(client) - failures->discarded_at_ms < loss_warning_ms)
       status.warnings.push_back("share group " + name + " has discarded " + counted(failures->discarded, "failed job")
                                 + ", the latest within a day; a dead-letter topic keeps such jobs");
-    if (failures->lost > 0 && wall_ms_of(client) - failures->lost_at_ms < loss_warning_ms)
+    if (failures->lost > 0 && admin_requests::wall_ms_of(client) - failures->lost_at_ms < loss_warning_ms)
       status.warnings.push_back("share group " + name + " has lost " + counted(failures->lost, "unfinished job")
                                 + " to retention or compaction, the latest within a day; check retention.ms and "
                                   "cleanup.policy of its topics");
@@ -140,7 +140,8 @@ void check_queues(admin_client& client, cluster_status& status) {
       status.warnings.push_back(
           "share group " + name
           + " has no worker, and retention has deleted unfinished jobs of it; start a worker, or delete the group");
-    if (failures->failed > failures->discarded && has_waiting_letters(client, group.name).value_or(false))
+    if (failures->failed > failures->discarded
+        && application_support::has_waiting_letters(client, group.name).value_or(false))
       status.warnings.push_back("share group " + name + " has dead letters, and "
                                 + counted(failures->failed, "failed job")
                                 + " in all; once their cause is fixed, run `troupe group replay " + name + "`");
@@ -148,7 +149,8 @@ void check_queues(admin_client& client, cluster_status& status) {
 }
 
 void check_tiers(admin_client& client, cluster_status& status) {
-  if (auto tiers = describe_tiers(client, std::nullopt); has_report(tiers, "the object store", status)) {
+  if (auto tiers = admin_requests::describe_tiers(client, std::nullopt);
+      has_report(tiers, "the object store", status)) {
     status.tier_problems = tier_problems_of(*tiers);
     status.warnings.insert(status.warnings.end(), tiers->warnings.begin(), tiers->warnings.end());
     for (const auto& topic : borrowing_topics(*tiers))
@@ -159,7 +161,7 @@ void check_tiers(admin_client& client, cluster_status& status) {
 }
 
 void check_links(admin_client& client, cluster_status& status) {
-  auto all = describe_links(client);
+  auto all = admin_requests::describe_links(client);
   if ((!all || !all->links.empty()) && has_report(all, "the cluster links", status))
     status.link_problems = failed_links(std::move(*all));
 }
@@ -167,7 +169,7 @@ void check_links(admin_client& client, cluster_status& status) {
 void check_balancer(admin_client& client, cluster_status& status) {
   if (status.controller < 0)
     return;
-  if (auto moves = describe_moves(client);
+  if (auto moves = admin_requests::describe_moves(client);
       has_report(moves, "the balancer", status) && (moves->state == "paused" || moves->state == "blocked"))
     status.warnings.push_back("the balancer is " + moves->state + ": " + moves->reason
                               + "; see `troupe cluster moves`");
@@ -202,4 +204,4 @@ result<cluster_status> read_cluster_status(admin_client& client, const status_op
   return status;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <array>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -135,4 +135,4 @@ reply<std::optional<schema::compatibility>> change_level(const registry_client& 
   return (level ? registry.set_level(subject, *level) : registry.clear_level(subject)).map([&] { return level; });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 
 #include "runtime/schema_client/registry_client.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct subject_choice {
   std::string subject{};
@@ -47,4 +47,4 @@ struct schema_deletion {
 result<std::vector<std::int32_t>> delete_schemas(const schema_deletion& what,
                                                  const schema_client::registry_client& registry);
 
-} // namespace troupe::command
+} // namespace troupe::operations

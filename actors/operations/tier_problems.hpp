@@ -3,11 +3,11 @@
 
 #include "actors/admin_client/tier_admin.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 std::string without_trailing_slash(std::string url);
 
 /// One message for each broker with a problem, and one for each topic.
-std::vector<std::string> tier_problems_of(const tier_overview& overview);
+std::vector<std::string> tier_problems_of(const admin_requests::tier_overview& overview);
 
-} // namespace troupe::command
+} // namespace troupe::operations

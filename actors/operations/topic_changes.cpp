@@ -10,7 +10,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -77,11 +77,11 @@ discard_list partition_discards(admin_client& admin, const std::string& topic, s
   discard_list warnings;
   auto warning = [&](const std::string& actor) { return metadata::growth_warning(actor, topic, partitions); };
   const auto readers = admin.describe_topic(topic).and_then([&](const auto& found) {
-    return std::ssize(found.partitions) < partitions ? stateful_readers(admin, topic) : discard_list{};
+    return std::ssize(found.partitions) < partitions ? admin_requests::stateful_readers(admin, topic) : discard_list{};
   });
   if (readers)
     std::ranges::transform(*readers, std::back_inserter(warnings), warning);
-  else if (is_unavailable(readers.error()))
+  else if (admin_requests::is_unavailable(readers.error()))
     warnings.push_back("It is unknown whether an actor has state by the partitions of " + topic + ": "
                        + readers.error().detail);
   return warnings;
@@ -94,13 +94,13 @@ result<admin_client::outcome> add_partitions(admin_client& admin, const std::str
 
 /// Needs the end of the log only if the answer depends on it: on full disks, a new leader may never learn it.
 result<admin_client::partition_offsets> deletion_offsets(admin_client& client, const admin_client::topic_info& topic,
-                                                         const start_point& where) {
-  if (where.where == start_point::kind::at_time) {
+                                                         const admin_requests::start_point& where) {
+  if (where.where == admin_requests::start_point::kind::at_time) {
     auto found = client.list_offsets(topic, timestamp_ms{where.number});
     if (!found || std::ranges::none_of(*found, [](const auto& one) { return one.second == no_offset; }))
       return found;
   }
-  return resolve_start(client, topic, where);
+  return admin_requests::resolve_start(client, topic, where);
 }
 
 result<std::vector<admin_client::deleted_records>> delete_records_before(admin_client& admin,
@@ -122,4 +122,4 @@ result<std::vector<admin_client::deleted_records>> delete_records_before(admin_c
   return all;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

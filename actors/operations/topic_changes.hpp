@@ -4,7 +4,7 @@
 #include "actors/admin_client/start_point.hpp"
 #include "actors/operations/discards.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// What DeleteTopics would answer. That request has no dry run.
 result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, const std::vector<std::string>& names);
@@ -17,10 +17,10 @@ result<admin_client::outcome> add_partitions(admin_client& admin, const std::str
 
 /// The first offsets to keep.
 result<admin_client::partition_offsets> deletion_offsets(admin_client& client, const admin_client::topic_info& topic,
-                                                         const start_point& where);
+                                                         const admin_requests::start_point& where);
 result<std::vector<admin_client::deleted_records>> delete_records_before(admin_client& admin,
                                                                          const admin_client::topic_info& topic,
                                                                          const admin_client::partition_offsets& before,
                                                                          bool is_dry_run);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 
 #include "actors/operations/permission_check.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Fences its producer, so an id without an open transaction is refused.
 inline result<void> abort_transaction(admin_client& admin, const std::string& id, bool is_dry_run) {
@@ -17,4 +17,4 @@ inline result<void> abort_transaction(admin_client& admin, const std::string& id
                     : admin.fence_producer(id);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

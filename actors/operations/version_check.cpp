@@ -1,6 +1,6 @@
 #include "actors/operations/version_check.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 result<std::vector<std::string>> incompatibilities(const schema_client::registry_client& registry,
                                                    const std::string& subject,
@@ -43,4 +43,4 @@ result<std::vector<std::int32_t>> live_versions(const schema_client::registry_cl
   return versions;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 
 #include "runtime/schema_client/schema_cache.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// The registry's reasons against it; empty if it is compatible.
 result<std::vector<std::string>> incompatibilities(const schema_client::registry_client& registry,
@@ -21,4 +21,4 @@ result<std::vector<std::string>> check_locally(const schema_client::schema_cache
 result<std::vector<std::int32_t>> live_versions(const schema_client::registry_client& registry,
                                                 const std::string& subject);
 
-} // namespace troupe::command
+} // namespace troupe::operations

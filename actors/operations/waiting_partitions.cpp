@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -31,7 +31,7 @@ bool follows_quorum(const admin_client::quorum_info& quorum, std::int32_t node) 
 
 std::string why_waiting(const wire::describe_topic_partitions_response::partition& partition, const std::string& topic,
                         const admin_client::cluster_info& cluster, const result<admin_client::quorum_info>& quorum) {
-  if (!quorum && is_unavailable(quorum.error()))
+  if (!quorum && admin_requests::is_unavailable(quorum.error()))
     return "waits for the active controller, which does not respond: check the controllers and the network first";
   auto election = "`troupe cluster elect-leaders " + printable(topic) + " --unclean`";
   auto complete = partition.isr_nodes;
@@ -101,4 +101,4 @@ std::vector<std::string> explain_examples(admin_client& client, const std::vecto
   return lines;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// The remedy that loses least. It is an unclean election only if every complete replica is known to be down.
 std::string why_waiting(const wire::describe_topic_partitions_response::partition& partition, const std::string& topic,
@@ -20,4 +20,4 @@ std::map<partition_id, std::string> explain_waiting(admin_client& client, const 
 /// For partitions named as in "orders/3". Those that wait for the same reason share a line.
 std::vector<std::string> explain_examples(admin_client& client, const std::vector<std::string>& examples);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -72,10 +72,10 @@ json with_throughput(json line, const bench_result& result) {
 std::string throughput_text(const bench_result& result) {
   char seconds[40];
   std::snprintf(seconds, sizeof seconds, "%.2f s", static_cast<double>(result.duration_ns) / 1e9);
-  auto text = with_commas(result.records) + " records in " + seconds + ": "
-              + with_commas(static_cast<std::uint64_t>(per_second(result.records, result.duration_ns))) + " records/s, "
-              + bytes_for_people(per_second(result.bytes, result.duration_ns)) + "/s";
-  return result.failed == 0 ? text : text + "; " + with_commas(result.failed) + " failed";
+  auto text = operations::with_commas(result.records) + " records in " + seconds + ": "
+              + operations::with_commas(static_cast<std::uint64_t>(per_second(result.records, result.duration_ns)))
+              + " records/s, " + operations::bytes_for_people(per_second(result.bytes, result.duration_ns)) + "/s";
+  return result.failed == 0 ? text : text + "; " + operations::with_commas(result.failed) + " failed";
 }
 
 /// Each producer in a thread of its own, with connections of its own.
@@ -86,7 +86,7 @@ bench_result run_producers(const bench_arguments& arguments, const streams& to, 
     if (own)
       return measure_writing((*own)->admin(), arguments.load, start_ns, acknowledged);
     bench_result failed;
-    failed.problem = sentence_of(own.error());
+    failed.problem = operations::sentence_of(own.error());
     return failed;
   };
   std::vector<std::future<bench_result>> producers;
@@ -96,7 +96,7 @@ bench_result run_producers(const bench_arguments& arguments, const streams& to, 
   bench_result total;
   for (auto& producer : producers) {
     while (producer.wait_for(std::chrono::milliseconds{200}) != std::future_status::ready)
-      shown.show([&] { return with_commas(acknowledged) + " records acknowledged"; });
+      shown.show([&] { return operations::with_commas(acknowledged) + " records acknowledged"; });
     total.add(producer.get());
   }
   return total;
@@ -112,7 +112,7 @@ int bench_produce(const bench_arguments& arguments, const streams& to, admin_cli
   if (!topic)
     return report(to, topic.error());
   std::atomic<std::uint64_t> acknowledged = 0;
-  auto result = run_producers(arguments, to, monotonic_ns(), acknowledged);
+  auto result = run_producers(arguments, to, operations::monotonic_ns(), acknowledged);
   if (arguments.is_json) {
     auto& load = arguments.load;
     auto line = with_throughput({{"bench", "produce"},
@@ -136,7 +136,7 @@ int bench_consume(const bench_arguments& arguments, const streams& to, admin_cli
     return report(to, topic.error());
   progress shown{to.err, arguments.shows_progress};
   auto result = measure_reading(client, arguments.load, [&](std::uint64_t records) {
-    shown.show([&] { return with_commas(records) + " records read"; });
+    shown.show([&] { return operations::with_commas(records) + " records read"; });
   });
   if (arguments.is_json) {
     to.out << to_line(with_throughput({{"bench", "consume"}, {"partitions", topic->partitions.size()}}, result));

@@ -67,19 +67,20 @@ public:
     ::prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0); // timers must be as exact as the latencies
     const auto end_ns = count_from_ns_ + options_.duration_ms * ns_per_ms;
     result<void> polled;
-    while (polled && monotonic_ns() < end_ns) {
-      auto until = std::min(due_.has_rate() ? due_.count_at(monotonic_ns()) : UINT64_MAX,
+    while (polled && operations::monotonic_ns() < end_ns) {
+      auto until = std::min(due_.has_rate() ? due_.count_at(operations::monotonic_ns()) : UINT64_MAX,
                             made_ + 1 + burst_bytes / (size_bytes_ + 64));
       for (; made_ < until && writer_.has_room(); ++made_)
         writer_.add(made_, {.value = next_value()});
       auto wake_ns = writer_.has_room() ? std::min(due_.of(made_), end_ns) : end_ns;
-      polled = writer_.poll(std::chrono::microseconds{std::max<std::int64_t>(wake_ns - monotonic_ns(), 0) / ns_per_us});
+      polled = writer_.poll(
+          std::chrono::microseconds{std::max<std::int64_t>(wake_ns - operations::monotonic_ns(), 0) / ns_per_us});
     }
     writer_.flush();
     while (polled && writer_.unreported_bytes() > 0)
       polled = writer_.poll(std::chrono::seconds{1});
     if (!polled)
-      result_.problem = sentence_of(polled.error());
+      result_.problem = operations::sentence_of(polled.error());
     return result_;
   }
 
@@ -88,7 +89,7 @@ private:
     auto value = pool_.slice(made_ * 7919 % pool_bytes, size_bytes_);
     if (options_.has_stamps) {
       value = bytes::copy_of(value.view());
-      store_be(value.mutable_data(), due_.has_rate() ? due_.of(made_) : monotonic_ns());
+      store_be(value.mutable_data(), due_.has_rate() ? due_.of(made_) : operations::monotonic_ns());
     }
     return value;
   }
@@ -100,7 +101,7 @@ private:
       return;
     }
     acknowledged_ += done.count;
-    auto now_ns = monotonic_ns();
+    auto now_ns = operations::monotonic_ns();
     if ((due_.has_rate() ? due_.of(done.first_id) : now_ns) < count_from_ns_)
       return;
     result_.duration_ns = now_ns - count_from_ns_;
@@ -137,7 +138,7 @@ bench_result measure_arrivals(admin_client& client, const bench_options& options
   std::int64_t count_from_ns = 0;
   std::int64_t active_ns = 0;
   auto count = [&](const client::record_batch& batch, offset) {
-    active_ns = monotonic_ns();
+    active_ns = operations::monotonic_ns();
     arrived += batch.record_count();
     for (const auto& record : batch) {
       auto value = record.value.value_or("");
@@ -150,17 +151,18 @@ bench_result measure_arrivals(admin_client& client, const bench_options& options
     return batch.next_offset();
   };
   record_reader reader{client, {.topics = {options.producing.topic}}, count};
-  const auto start_ns = monotonic_ns();
+  const auto start_ns = operations::monotonic_ns();
   count_from_ns = start_ns + options.warmup_ms * ns_per_ms;
   auto producing = std::async(std::launch::async, produce, start_ns);
   while (reader.has_more() && producing.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
     reader.poll();
   const auto acknowledged = producing.get();
-  active_ns = monotonic_ns();
-  while (reader.has_more() && arrived < acknowledged && monotonic_ns() - active_ns < arrival_patience_ms * ns_per_ms)
+  active_ns = operations::monotonic_ns();
+  while (reader.has_more() && arrived < acknowledged
+         && operations::monotonic_ns() - active_ns < arrival_patience_ms * ns_per_ms)
     reader.poll();
   if (auto closed = reader.close(); !closed)
-    total.problem = sentence_of(closed.error());
+    total.problem = operations::sentence_of(closed.error());
   else if (arrived < acknowledged)
     total.problem = std::to_string(acknowledged - arrived) + " acknowledged records did not arrive";
   return total;
@@ -175,15 +177,18 @@ bench_result measure_reading(admin_client& client, const bench_options& options,
     watch(total.records += batch.record_count());
     return batch.next_offset();
   };
-  using enum start_point::kind;
+  using enum admin_requests::start_point::kind;
   record_reader reader{
-      client, {.topics = {options.producing.topic}, .from = {beginning}, .until = {start_point{end}}}, count};
-  for (auto start_ns = monotonic_ns(); reader.has_more() && total.duration_ns < options.duration_ms * ns_per_ms;) {
+      client,
+      {.topics = {options.producing.topic}, .from = {beginning}, .until = {admin_requests::start_point{end}}},
+      count};
+  for (auto start_ns = operations::monotonic_ns();
+       reader.has_more() && total.duration_ns < options.duration_ms * ns_per_ms;) {
     reader.poll();
-    total.duration_ns = monotonic_ns() - start_ns;
+    total.duration_ns = operations::monotonic_ns() - start_ns;
   }
   if (auto closed = reader.close(); !closed)
-    total.problem = sentence_of(closed.error());
+    total.problem = operations::sentence_of(closed.error());
   return total;
 }
 

@@ -59,8 +59,8 @@ template <class Make>
 result<std::string> issue_files(const cert_arguments& arguments, const std::string& name, Make make) {
   auto authority = read_key_pair(arguments.directory, authority_name);
   if (!authority)
-    return fail(errc::not_found, sentence_of(authority.error()) + "; run `troupe cert authority " + arguments.directory
-                                     + "` first to create a certificate authority");
+    return fail(errc::not_found, operations::sentence_of(authority.error()) + "; run `troupe cert authority "
+                                     + arguments.directory + "` first to create a certificate authority");
   auto made = make(*authority);
   if (!made)
     return fail(std::move(made));

@@ -40,8 +40,9 @@ int tell_drain(const balance_arguments& arguments, const streams& to, const char
 
 int drain_broker(const balance_arguments& arguments, const streams& to, admin_client& client) {
   const broker_directory disk{arguments.node, arguments.directory.value_or("")};
-  if (auto done = arguments.directory ? start_directory_drain(client, disk, arguments.is_dry_run)
-                                      : set_drained(client, {arguments.node}, true, arguments.is_dry_run);
+  if (auto done = arguments.directory
+                      ? start_directory_drain(client, disk, arguments.is_dry_run)
+                      : admin_requests::set_drained(client, {arguments.node}, true, arguments.is_dry_run);
       !done)
     return report(to, done.error());
   if (arguments.is_dry_run)
@@ -62,7 +63,7 @@ int drain_broker(const balance_arguments& arguments, const streams& to, admin_cl
 int undrain_broker(const balance_arguments& arguments, const streams& to, admin_client& client) {
   if (auto done = arguments.directory
                       ? undrain_directory(client, {arguments.node, *arguments.directory}, arguments.is_dry_run)
-                      : set_drained(client, {arguments.node}, false, arguments.is_dry_run);
+                      : admin_requests::set_drained(client, {arguments.node}, false, arguments.is_dry_run);
       !done)
     return report(to, done.error());
   if (arguments.is_dry_run)
@@ -76,10 +77,10 @@ template <bool IsPinned>
 int pin_partitions(const balance_arguments& arguments, const streams& to, admin_client& client) {
   if (auto topic = client.describe_topic(arguments.topic); !topic && topic.error() == errc::not_found)
     return report(to, topic.error());
-  std::vector<partition_pin> pins;
+  std::vector<admin_requests::partition_pin> pins;
   for (auto partition : arguments.partitions.empty() ? std::vector{-1} : arguments.partitions)
     pins.push_back({arguments.topic, partition, IsPinned});
-  if (auto done = set_pins(client, std::move(pins), arguments.is_dry_run); !done)
+  if (auto done = admin_requests::set_pins(client, std::move(pins), arguments.is_dry_run); !done)
     return report(to, done.error());
   if (arguments.is_json)
     to.out << to_line({{"topic", arguments.topic},
@@ -94,10 +95,10 @@ int pin_partitions(const balance_arguments& arguments, const streams& to, admin_
 }
 
 int show_moves(const balance_arguments& arguments, const streams& to, admin_client& client) {
-  auto moves = describe_moves(client);
+  auto moves = admin_requests::describe_moves(client);
   if (!moves)
     return report(to, moves.error());
-  to.out << (arguments.is_json ? to_line(move_report_json<json>(*moves)) : move_report_text(*moves));
+  to.out << (arguments.is_json ? to_line(admin_requests::move_report_json<json>(*moves)) : move_report_text(*moves));
   return exit_done;
 }
 

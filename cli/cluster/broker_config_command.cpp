@@ -65,7 +65,8 @@ int alter_broker_configs(const broker_config_arguments& arguments, const streams
   if (!altered)
     return report(to, altered.error());
   json line{{"ok", true}, {"changed", !arguments.is_dry_run}};
-  line.update(prompt.preview(client, [&] { return config_discards(client, arguments.target(), *changes); }));
+  line.update(
+      prompt.preview(client, [&] { return operations::config_discards(client, arguments.target(), *changes); }));
   if (arguments.is_json)
     to.out << to_line(line);
   else

@@ -25,11 +25,11 @@ struct cluster_arguments {
 };
 
 int show_cluster(const cluster_arguments& arguments, const streams& to, admin_client& client) {
-  auto view = look_at_everything(client);
+  auto view = operations::look_at_everything(client);
   if (!view)
     return report(to, view.error());
   if (view->controller >= 0)
-    if (auto moves = describe_moves(client))
+    if (auto moves = admin_requests::describe_moves(client))
       view->balancer = std::move(*moves);
   if (arguments.is_json)
     to.out << view_as_json(*view) << '\n';
@@ -58,7 +58,8 @@ int tell(const cluster_arguments& arguments, const streams& to, const result<Res
 
 // The protocol cannot validate these requests without applying them, so a dry run checks the cluster's description.
 int rehearse_voter_change(const cluster_arguments& arguments, const streams& to, admin_client& client, bool adds) {
-  auto nodes = check_may_alter_cluster(client).and_then([&] { return observe_quorum(client); });
+  auto nodes =
+      operations::check_may_alter_cluster(client).and_then([&] { return admin_requests::observe_quorum(client); });
   if (!nodes)
     return report(to, nodes.error());
   const auto name = "node " + std::to_string(arguments.node);
@@ -83,9 +84,10 @@ int rehearse_voter_change(const cluster_arguments& arguments, const streams& to,
                                              + std::to_string(nodes->size() + 1) + " voters"));
 }
 
-int rehearse_unregistration(const cluster_arguments& arguments, const streams& to, const cluster_view& view) {
+int rehearse_unregistration(const cluster_arguments& arguments, const streams& to,
+                            const operations::cluster_view& view) {
   const auto node = arguments.node;
-  auto broker = std::ranges::find(view.brokers, node, &broker_row::id);
+  auto broker = std::ranges::find(view.brokers, node, &operations::broker_row::id);
   if (broker == view.brokers.end())
     return report(to, "there is no broker " + std::to_string(node));
   if (!broker->is_fenced)
@@ -113,7 +115,7 @@ int remove_controller(const cluster_arguments& arguments, const streams& to, adm
 }
 
 /// What the cluster would miss of a broker that is not there; empty: nothing.
-std::string still_needed(const cluster_view& view, std::int32_t node) {
+std::string still_needed(const operations::cluster_view& view, std::int32_t node) {
   auto id = std::to_string(node);
   for (auto& broker : view.brokers)
     if (broker.id == node && broker.is_fenced && broker.replicas > 0)
@@ -128,7 +130,7 @@ std::string still_needed(const cluster_view& view, std::int32_t node) {
 }
 
 int unregister(const cluster_arguments& arguments, const streams& to, admin_client& client) {
-  auto view = look_at_everything(client);
+  auto view = operations::look_at_everything(client);
   if (!view)
     return report(to, view.error());
   if (auto why = still_needed(*view, arguments.node); !why.empty())
@@ -136,7 +138,7 @@ int unregister(const cluster_arguments& arguments, const streams& to, admin_clie
   if (view->controller < 0)
     return report(to, "cannot check whether the node is a voter: " + view->quorum_missing);
   if (arguments.is_dry_run) {
-    auto allowed = check_may_alter_cluster(client);
+    auto allowed = operations::check_may_alter_cluster(client);
     return allowed ? rehearse_unregistration(arguments, to, *view) : report(to, allowed.error());
   }
   wire::unregister_broker_request request;

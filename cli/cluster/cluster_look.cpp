@@ -38,7 +38,7 @@ nlohmann::json object_at(const std::string& url, const security::client_security
 }
 
 /// `cluster` is the page /v2/cluster. Without it, `health` still has a count for its own node.
-void add_node_reports(const nlohmann::json& cluster, const nlohmann::json& health, admin_status& admin) {
+void add_node_reports(const nlohmann::json& cluster, const nlohmann::json& health, operations::admin_status& admin) {
   if (cluster.contains("nodes"))
     for (const auto& node : cluster.at("nodes")) {
       auto messages = [&](const std::string& name) {
@@ -55,8 +55,8 @@ void add_node_reports(const nlohmann::json& cluster, const nlohmann::json& healt
 }
 
 /// Nothing: nobody is there, or something else than a node of this cluster.
-std::optional<admin_status> ask_admin(const config::address& where, const std::string& cluster_id,
-                                      security::client_security credentials) {
+std::optional<operations::admin_status> ask_admin(const config::address& where, const std::string& cluster_id,
+                                                  security::client_security credentials) {
   auto url = (uses_tls(credentials.protocol) ? "https://" : "http://") + to_string(where);
   auto health = object_at(url + "/health?problems=false", credentials);
   if (health.is_null() && uses_tls(credentials.protocol)) { // the admin listener may be plain; it gets no credentials
@@ -70,14 +70,14 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
   auto its_cluster = part<std::string>(overview, "node/cluster_id").value_or(cluster_id);
   if (!is_live || (!cluster_id.empty() && its_cluster != cluster_id))
     return std::nullopt;
-  admin_status admin{to_string(where),
-                     *is_live,
-                     part<bool>(health, "ready").value_or(false),
-                     part<std::string>(overview, "node/version").value_or(""),
-                     -1,
-                     part<std::int64_t>(health, "restarting").value_or(0),
-                     part<std::int32_t>(health, "node").value_or(-1),
-                     part<std::string>(health, "sickness/message").value_or("")};
+  operations::admin_status admin{to_string(where),
+                                 *is_live,
+                                 part<bool>(health, "ready").value_or(false),
+                                 part<std::string>(overview, "node/version").value_or(""),
+                                 -1,
+                                 part<std::int64_t>(health, "restarting").value_or(0),
+                                 part<std::int32_t>(health, "node").value_or(-1),
+                                 part<std::string>(health, "sickness/message").value_or("")};
   admin.quorum_problem = part<std::string>(health, "quorum_problem").value_or("");
   if (admin.is_ready)
     add_node_reports(object_at(url + "/v2/cluster", credentials), health, admin);
@@ -90,8 +90,8 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
 
 } // namespace
 
-result<cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin) {
-  auto status = read_cluster_status(connected.admin());
+result<operations::cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin) {
+  auto status = operations::read_cluster_status(connected.admin());
   if (!status)
     return status;
   if (admin)
@@ -100,7 +100,7 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
 }
 
 std::string ask_quorum_problem(session& connected, const config::address& admin) {
-  return ask_admin(admin, {}, connected.credentials()).value_or(admin_status{}).quorum_problem;
+  return ask_admin(admin, {}, connected.credentials()).value_or(operations::admin_status{}).quorum_problem;
 }
 
 } // namespace troupe::command

@@ -11,15 +11,15 @@ namespace troupe::command {
 
 namespace {
 
-std::string size_text(std::int64_t bytes) { return bytes_for_people(static_cast<double>(bytes)); }
+std::string size_text(std::int64_t bytes) { return operations::bytes_for_people(static_cast<double>(bytes)); }
 
-std::string disk_text(const disk_status& disk) {
+std::string disk_text(const operations::disk_status& disk) {
   auto text = size_text(disk.record_bytes) + " of records in " + disk.directory;
   if (disk.total_bytes > 0)
     text += ", " + size_text(disk.usable_bytes) + " of " + size_text(disk.total_bytes) + " free";
   if (disk.is_cordoned)
     text += ", cordoned";
-  return disk.moving_in > 0 ? text + ", " + counted(disk.moving_in, "replica") + " moving in" : text;
+  return disk.moving_in > 0 ? text + ", " + operations::counted(disk.moving_in, "replica") + " moving in" : text;
 }
 
 /// Days, hours and minutes, as far as they matter.
@@ -38,7 +38,7 @@ std::string uptime_text(std::int64_t uptime_ms) {
   return text.empty() ? "0s" : text;
 }
 
-std::string admin_text(const admin_status& admin) {
+std::string admin_text(const operations::admin_status& admin) {
   auto text =
       admin.address + "  " + (admin.is_live ? "live" : "not live") + ", " + (admin.is_ready ? "ready" : "not ready");
   if (!admin.version.empty())
@@ -46,7 +46,7 @@ std::string admin_text(const admin_status& admin) {
   return admin.uptime_ms < 0 ? text : text + ", up " + uptime_text(admin.uptime_ms);
 }
 
-json disk_as_json(const disk_status& disk) {
+json disk_as_json(const operations::disk_status& disk) {
   json line{{"directory", disk.directory},
             {"record_bytes", disk.record_bytes},
             {"cordoned", disk.is_cordoned},
@@ -56,7 +56,7 @@ json disk_as_json(const disk_status& disk) {
   return line;
 }
 
-json node_as_json(const node_status& node) {
+json node_as_json(const operations::node_status& node) {
   json line{{"node", node.id},
             {"host", node.host},
             {"port", node.port},
@@ -67,7 +67,7 @@ json node_as_json(const node_status& node) {
   return line;
 }
 
-json admin_as_json(const admin_status& admin) {
+json admin_as_json(const operations::admin_status& admin) {
   json line{{"address", admin.address}, {"live", admin.is_live}, {"ready", admin.is_ready}};
   if (!admin.version.empty())
     line["version"] = admin.version;
@@ -79,35 +79,36 @@ json admin_as_json(const admin_status& admin) {
 
 } // namespace
 
-std::string status_as_text(const cluster_status& status) {
-  auto problems = problems_of(status);
+std::string status_as_text(const operations::cluster_status& status) {
+  auto problems = operations::problems_of(status);
   text_table table;
   table.row({"cluster", status.cluster_id + ", controller "
                             + (status.controller < 0 ? "none" : std::to_string(status.controller))});
   if (status.controller < 0)
     table.row({"note", "without a controller, the nodes and topics below are the last known state"});
   for (auto& node : status.nodes) {
-    table.row({"node " + std::to_string(node.id),
-               address_of(node) + (node.is_fenced ? "  fenced" : "") + (node.sickness.empty() ? "" : "  sick")});
+    table.row({"node " + std::to_string(node.id), operations::address_of(node) + (node.is_fenced ? "  fenced" : "")
+                                                      + (node.sickness.empty() ? "" : "  sick")});
     for (auto& disk : node.disks)
       table.row({"", disk_text(disk)});
   }
   for (auto& node : status.missing)
-    table.row({"node " + std::to_string(node.id), address_of(node) + "  offline"});
-  table.row({"topics", counted(status.topics, "topic") + ", " + counted(status.partitions, "partition") + ", "
+    table.row({"node " + std::to_string(node.id), operations::address_of(node) + "  offline"});
+  table.row({"topics", operations::counted(status.topics, "topic") + ", "
+                           + operations::counted(status.partitions, "partition") + ", "
                            + std::to_string(status.leaderless.count) + " without a leader, "
                            + std::to_string(status.under_replicated.count) + " under-replicated"});
   table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable, so corruption was not checked"});
-  for (const auto& warning : warnings_of(status))
+  for (const auto& warning : operations::warnings_of(status))
     table.row({"warning", warning});
   for (const auto& reason : status.waiting)
     table.row({"waiting", reason});
-  table.row({"health", problems.empty() ? "good" : counted(problems.size(), "problem")});
+  table.row({"health", problems.empty() ? "good" : operations::counted(problems.size(), "problem")});
   return table.str();
 }
 
-std::string status_as_json(const cluster_status& status) {
-  auto problems = problems_of(status);
+std::string status_as_json(const operations::cluster_status& status) {
+  auto problems = operations::problems_of(status);
   json line{{"healthy", problems.empty()},
             {"cluster", status.cluster_id},
             {"controller", status.controller},
@@ -119,7 +120,7 @@ std::string status_as_json(const cluster_status& status) {
   if (status.admin)
     line["admin"] = admin_as_json(*status.admin);
   line["problems"] = problems;
-  if (auto warnings = warnings_of(status); !warnings.empty())
+  if (auto warnings = operations::warnings_of(status); !warnings.empty())
     line["warnings"] = warnings;
   if (!status.waiting.empty())
     line["waiting"] = status.waiting;

@@ -12,12 +12,12 @@
 
 namespace troupe::command {
 
-std::string status_as_text(const cluster_status& status);
+std::string status_as_text(const operations::cluster_status& status);
 /// One object.
-std::string status_as_json(const cluster_status& status);
+std::string status_as_json(const operations::cluster_status& status);
 
 /// Asks the nodes and, where `admin` is an address, its admin listener.
-result<cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin);
+result<operations::cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin);
 
 /// Why the node behind an admin listener has no quorum; empty if it has one or does not answer. For when no broker
 /// responds.

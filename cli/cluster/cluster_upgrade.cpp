@@ -62,9 +62,10 @@ std::vector<std::string> upgrade_notes(admin_client& client, const upgrade_plan&
   if (level == changes.end() || level->second.from >= copying_level || level->second.to < copying_level)
     return {};
   std::vector<std::string> notes;
-  for (const auto& topic : borrowing_topics(describe_tiers(client, std::nullopt).value_or(tier_overview{})))
+  for (const auto& topic : operations::borrowing_topics(
+           admin_requests::describe_tiers(client, std::nullopt).value_or(admin_requests::tier_overview{})))
     notes.push_back("restored topic '" + topic.name + "' borrows up to "
-                    + bytes_for_people(static_cast<double>(topic.remote_bytes))
+                    + operations::bytes_for_people(static_cast<double>(topic.remote_bytes))
                     + " in the object store. After the upgrade it copies what it borrows within this cluster; objects "
                       "of other clusters wait for `troupe tier copy`");
   return notes;

@@ -13,11 +13,11 @@ namespace troupe::command {
 
 namespace {
 
-std::string names_of(const std::vector<quorum_member>& members) {
-  return members.empty() ? "none" : strings::join(members, ", ", &quorum_member::id);
+std::string names_of(const std::vector<operations::quorum_member>& members) {
+  return members.empty() ? "none" : strings::join(members, ", ", &operations::quorum_member::id);
 }
 
-std::string quorum_text(const cluster_view& view) {
+std::string quorum_text(const operations::cluster_view& view) {
   if (!view.quorum)
     return "unknown: " + view.quorum_missing;
   auto& quorum = *view.quorum;
@@ -26,20 +26,23 @@ std::string quorum_text(const cluster_view& view) {
          + names_of(quorum.observers);
 }
 
-std::string tally_text(const partition_tally& tally) {
+std::string tally_text(const operations::partition_tally& tally) {
   if (tally.count == 0)
     return "none";
-  auto text = with_commas(static_cast<std::uint64_t>(tally.count)) + ": " + strings::join(tally.examples, ", ");
+  auto text =
+      operations::with_commas(static_cast<std::uint64_t>(tally.count)) + ": " + strings::join(tally.examples, ", ");
   return static_cast<std::size_t>(tally.count) > tally.examples.size() ? text + ", ..." : text;
 }
 
-json voter_json(const quorum_member& member) {
+json voter_json(const operations::quorum_member& member) {
   return {{"node", member.id}, {"end_offset", member.end_offset}, {"caught_up_ms_ago", member.caught_up_ms_ago}};
 }
 
-json tally_json(const partition_tally& tally) { return {{"count", tally.count}, {"examples", tally.examples}}; }
+json tally_json(const operations::partition_tally& tally) {
+  return {{"count", tally.count}, {"examples", tally.examples}};
+}
 
-json broker_json(const broker_row& broker) {
+json broker_json(const operations::broker_row& broker) {
   json line{{"node", broker.id}, {"host", broker.host}, {"port", broker.port}};
   if (broker.rack)
     line["rack"] = *broker.rack;
@@ -52,14 +55,14 @@ json broker_json(const broker_row& broker) {
   return line;
 }
 
-std::string broker_text(const broker_row& broker) {
+std::string broker_text(const operations::broker_row& broker) {
   auto text = to_string(config::address{broker.host, static_cast<std::uint16_t>(broker.port)})
               + (broker.rack ? "  rack " + *broker.rack : "") + (broker.is_fenced ? "  fenced" : "  active")
               + "  leads " + std::to_string(broker.leads) + ", replicas " + std::to_string(broker.replicas);
   return broker.lagging == 0 ? text : text + ", out of sync " + std::to_string(broker.lagging);
 }
 
-std::string drain_text(const cluster_view& view, const broker_row& broker) {
+std::string drain_text(const operations::cluster_view& view, const operations::broker_row& broker) {
   if (!view.balancer
       || std::ranges::count(view.balancer->drained, broker.id, &wire::move_report::drained_broker::node) == 0)
     return {};
@@ -68,11 +71,11 @@ std::string drain_text(const cluster_view& view, const broker_row& broker) {
 
 } // namespace
 
-bool is_led(const cluster_view& view) {
+bool is_led(const operations::cluster_view& view) {
   return view.controller >= 0 && view.leaderless.count == 0 && (!view.quorum || view.quorum->leader >= 0);
 }
 
-std::string view_as_text(const cluster_view& view) {
+std::string view_as_text(const operations::cluster_view& view) {
   text_table table;
   table.row({"cluster", view.cluster_id});
   table.row({"controller", view.controller < 0 ? "none" : std::to_string(view.controller)});
@@ -84,8 +87,8 @@ std::string view_as_text(const cluster_view& view) {
     if (!broker.sickness.empty())
       table.row({"", "sick: " + broker.sickness});
   }
-  table.row({"partitions", with_commas(static_cast<std::uint64_t>(view.partitions)) + " of "
-                               + with_commas(static_cast<std::uint64_t>(view.topics)) + " topics"});
+  table.row({"partitions", operations::with_commas(static_cast<std::uint64_t>(view.partitions)) + " of "
+                               + operations::with_commas(static_cast<std::uint64_t>(view.topics)) + " topics"});
   table.row({"  leaderless", tally_text(view.leaderless)});
   table.row({"  under min.insync.replicas", tally_text(view.under_min_isr)});
   table.row({"  under-replicated", tally_text(view.under_replicated)});
@@ -94,7 +97,7 @@ std::string view_as_text(const cluster_view& view) {
   return table.str();
 }
 
-std::string view_as_json(const cluster_view& view) {
+std::string view_as_json(const operations::cluster_view& view) {
   json line{{"cluster", view.cluster_id}, {"led", is_led(view)}, {"controller", view.controller}};
   if (view.quorum)
     line["quorum"] = {{"leader", view.quorum->leader},
@@ -109,7 +112,7 @@ std::string view_as_json(const cluster_view& view) {
                {"under_min_isr", tally_json(view.under_min_isr)},
                {"under_replicated", tally_json(view.under_replicated)}});
   if (view.balancer)
-    line["balancer"] = move_report_json<json>(*view.balancer);
+    line["balancer"] = admin_requests::move_report_json<json>(*view.balancer);
   return dump(line);
 }
 

@@ -14,10 +14,10 @@
 namespace troupe::command {
 
 /// Whether somebody leads: the cluster, and every partition.
-bool is_led(const cluster_view& view);
+bool is_led(const operations::cluster_view& view);
 
-std::string view_as_text(const cluster_view& view);
+std::string view_as_text(const operations::cluster_view& view);
 /// One object.
-std::string view_as_json(const cluster_view& view);
+std::string view_as_json(const operations::cluster_view& view);
 
 } // namespace troupe::command

@@ -92,8 +92,8 @@ result<directory_contents> describe_for_change(admin_client& client, const broke
   auto cluster = client.call_broker<wire::describe_cluster_response>(
       which.broker, wire::describe_cluster_request{.include_cluster_authorized_operations = true});
   if (!cluster)
-    return fail(cluster.error().code,
-                "broker " + std::to_string(which.broker) + " cannot be reached: " + sentence_of(cluster.error()));
+    return fail(cluster.error().code, "broker " + std::to_string(which.broker)
+                                          + " cannot be reached: " + operations::sentence_of(cluster.error()));
   for (auto needed : {metadata::acl_operation::alter, metadata::acl_operation::alter_configs})
     if ((cluster->cluster_authorized_operations & (1 << static_cast<int>(needed))) == 0)
       return fail(errc::permission_denied, "this needs Alter and AlterConfigs on the cluster; nothing was changed");
@@ -137,9 +137,9 @@ result<std::vector<stored_replica>> plan_directory_drain(admin_client& client, c
     });
     if (auto room_bytes = std::max<std::int64_t>(free_bytes - *margin_bytes, 0); replica.size_bytes > room_bytes)
       return refuse(replica.topic + '-' + std::to_string(replica.partition) + " needs "
-                    + bytes_for_people(static_cast<double>(replica.size_bytes))
+                    + operations::bytes_for_people(static_cast<double>(replica.size_bytes))
                     + ", and no other data directory would have room for more than "
-                    + bytes_for_people(static_cast<double>(room_bytes)) + "; free some space, " + advice);
+                    + operations::bytes_for_people(static_cast<double>(room_bytes)) + "; free some space, " + advice);
     replica.target = path;
     free_bytes -= replica.size_bytes;
     ++counts[path];
@@ -187,7 +187,7 @@ result<void> start_directory_drain(admin_client& client, const broker_directory&
     if (auto cordoned = set_cordons(client, which, list, is_dry_run); !cordoned)
       return cordoned;
   if (is_dry_run)
-    return check_may_alter_cluster(client);
+    return operations::check_may_alter_cluster(client);
   // Replicas may have arrived before the cordon.
   return describe_contents(client, which).and_then(plan).and_then([&](const std::vector<stored_replica>& moves) {
     return request_directory_moves(client, which.broker, moves);
@@ -201,8 +201,8 @@ result<void> wait_until_empty(admin_client& client, const broker_directory& whic
   std::pair<std::size_t, std::int64_t> before{SIZE_MAX, 0}; // replicas, negated bytes copied
   for (poll_timer stalled{&client, give_up_ms};; stalled.pause(poll_ms)) {
     auto contents = describe_contents(client, which);
-    auto state = contents ? which.path + " has " + counted(contents->replicas.size(), "replica") + " left"
-                          : sentence_of(contents.error());
+    auto state = contents ? which.path + " has " + operations::counted(contents->replicas.size(), "replica") + " left"
+                          : operations::sentence_of(contents.error());
     if (contents) {
       if (contents->has_failed || !contents->is_cordoned)
         return fail(errc::invalid_argument,
@@ -233,7 +233,7 @@ result<void> undrain_directory(admin_client& client, const broker_directory& whi
     one.target = one.home;
   return set_cordons(client, which, contents->other_cordons, is_dry_run).and_then([&] {
     return is_dry_run && !contents->replicas.empty()
-               ? check_may_alter_cluster(client)
+               ? operations::check_may_alter_cluster(client)
                : request_directory_moves(client, which.broker, contents->replicas);
   });
 }

@@ -18,8 +18,8 @@ result<void> wait_until_drained(admin_client& client, std::int32_t broker, std::
   std::pair<std::int32_t, std::int64_t> least{INT32_MAX, INT64_MAX}; // replicas, bytes
   poll_timer stuck{&client, stuck_max_ms};
   for (poll_timer stalled{&client, give_up_ms};; stalled.pause(poll_ms)) {
-    auto report = describe_moves(client);
-    auto state = report ? name + " is no longer drained" : sentence_of(report.error());
+    auto report = admin_requests::describe_moves(client);
+    auto state = report ? name + " is no longer drained" : operations::sentence_of(report.error());
     auto is_stuck = report.has_value();
     if (report)
       if (auto own = std::ranges::find(report->drained, broker, &wire::move_report::drained_broker::node);

@@ -23,7 +23,7 @@ struct elect_arguments {
   bool is_json = false;
 };
 
-std::string election_text(const election_preview& one, bool is_dry_run) {
+std::string election_text(const operations::election_preview& one, bool is_dry_run) {
   auto text = one.topic + '-' + std::to_string(one.partition.value()) + ": ";
   if (one.leader < 0)
     return text + (one.replicas.empty() ? "the preferred replica is not in sync" : "no replica has described its log");
@@ -31,15 +31,15 @@ std::string election_text(const election_preview& one, bool is_dry_run) {
   for (const auto& [broker, log, loses_from] : one.replicas)
     text += "; broker " + std::to_string(broker)
             + (log ? log->start == log->end ? " has no records"
-                                            : " has offsets " + offsets_text(log->start, log->end) + " and loses "
-                                                  + offsets_text(loses_from, log->end)
+                                            : " has offsets " + operations::offsets_text(log->start, log->end)
+                                                  + " and loses " + operations::offsets_text(loses_from, log->end)
                    : " is not available, and loses whatever it has from offset " + std::to_string(loses_from.value())
                          + " on");
   return text;
 }
 
-json election_json(const election_preview& one) {
-  auto replicas = json_array(one.replicas, [](const election_preview::replica& each) {
+json election_json(const operations::election_preview& one) {
+  auto replicas = json_array(one.replicas, [](const operations::election_preview::replica& each) {
     return json{{"broker", each.broker},
                 {"start", each.log ? json(each.log->start.value()) : json{}},
                 {"end", each.log ? json(each.log->end.value()) : json{}},
@@ -51,14 +51,14 @@ json election_json(const election_preview& one) {
 }
 
 int show_elections(const elect_arguments& arguments, const streams& to,
-                   const result<std::vector<election_preview>>& all) {
+                   const result<std::vector<operations::election_preview>>& all) {
   if (!all)
     return report(to, all.error());
   for (const auto& one : *all)
     to.out << (arguments.is_json ? to_line(election_json(one)) : election_text(one, true) + '\n');
   if (all->empty() && !arguments.is_json)
     to.out << "no election is needed\n";
-  return std::ranges::count(*all, -1, &election_preview::leader) == 0 ? exit_done : exit_failed;
+  return std::ranges::count(*all, -1, &operations::election_preview::leader) == 0 ? exit_done : exit_failed;
 }
 
 int elect(const elect_arguments& arguments, const streams& to, admin_client& client) {
@@ -72,12 +72,12 @@ int elect(const elect_arguments& arguments, const streams& to, admin_client& cli
   if (chosen.empty() && !arguments.partitions.empty())
     return report(to, "the topics have none of these partitions");
   if (arguments.is_dry_run)
-    return show_elections(arguments, to, check_may_alter_cluster(client).and_then([&] {
-      return preview_elections(client, chosen, arguments.is_unclean);
+    return show_elections(arguments, to, operations::check_may_alter_cluster(client).and_then([&] {
+      return operations::preview_elections(client, chosen, arguments.is_unclean);
     }));
   auto find_losses = [&] {
-    discard_list losses;
-    if (auto previews = preview_elections(client, chosen, true))
+    operations::discard_list losses;
+    if (auto previews = operations::preview_elections(client, chosen, true))
       for (const auto& one : *previews)
         losses.push_back(election_text(one, false));
     else

@@ -23,7 +23,7 @@ std::string copied_text(const wire::move_report::move& move) {
     return "-";
   auto size = static_cast<double>(move.size_bytes);
   return std::to_string(static_cast<int>(static_cast<double>(move.copied_bytes) * 100 / size)) + "% of "
-         + bytes_for_people(size);
+         + operations::bytes_for_people(size);
 }
 
 std::string nodes_or_dash(const std::vector<std::int32_t>& nodes) {
@@ -36,13 +36,13 @@ std::string balancer_summary(const wire::move_report& report) {
   auto text = report.state == "moving" ? "" : report.state + (report.reason.empty() ? "" : ": " + report.reason);
   if (report.moving == 0 && report.state != "moving")
     return text;
-  text += (text.empty() ? "moving " : "; moving ") + counted(report.moving, "partition");
+  text += (text.empty() ? "moving " : "; moving ") + operations::counted(report.moving, "partition");
   if (report.queued > 0)
-    text += ", about " + with_commas(static_cast<std::uint64_t>(report.queued)) + " more to follow";
+    text += ", about " + operations::with_commas(static_cast<std::uint64_t>(report.queued)) + " more to follow";
   if (report.bytes_left > 0)
-    text += ", " + bytes_for_people(static_cast<double>(report.bytes_left)) + " to copy";
+    text += ", " + operations::bytes_for_people(static_cast<double>(report.bytes_left)) + " to copy";
   if (auto stalled = std::ranges::count_if(report.moves, [](const auto& move) { return !move.obstacle.empty(); }))
-    text += ", " + with_commas(static_cast<std::uint64_t>(stalled)) + " stalled";
+    text += ", " + operations::with_commas(static_cast<std::uint64_t>(stalled)) + " stalled";
   return report.time_left_ms > 0 ? text + ", about " + time_left_text(report.time_left_ms) + " left" : text;
 }
 
@@ -50,8 +50,9 @@ std::string move_report_text(const wire::move_report& report) {
   text_table facts;
   facts.row({"balancer", balancer_summary(report)});
   for (const auto& broker : report.drained)
-    facts.row({"broker " + std::to_string(broker.node),
-               broker.replicas == 0 ? "drained" : "draining, " + counted(broker.replicas, "replica") + " left"});
+    facts.row(
+        {"broker " + std::to_string(broker.node),
+         broker.replicas == 0 ? "drained" : "draining, " + operations::counted(broker.replicas, "replica") + " left"});
   for (const auto& topic : report.pinned)
     facts.row({"pinned", topic.name + ": " + node_list_text(topic.partitions)});
   if (report.moves.empty())
@@ -65,7 +66,8 @@ std::string move_report_text(const wire::move_report& report) {
                move.obstacle.empty() ? left : "stalled: " + move.obstacle});
   }
   auto unlisted = report.moving - std::ssize(report.moves);
-  return facts.str() + '\n' + moves.str() + (unlisted > 0 ? "and " + counted(unlisted, "other move") + '\n' : "");
+  return facts.str() + '\n' + moves.str()
+         + (unlisted > 0 ? "and " + operations::counted(unlisted, "other move") + '\n' : "");
 }
 
 } // namespace troupe::command

@@ -28,8 +28,8 @@ struct reassign_arguments {
 };
 
 /// The brokers that are to have replicas. Who only starts again must not lose all that it has.
-result<std::vector<metadata::spread_broker>> targets(const reassign_arguments& arguments, const cluster_view& view,
-                                                     const placement& all) {
+result<std::vector<metadata::spread_broker>> targets(const reassign_arguments& arguments,
+                                                     const operations::cluster_view& view, const placement& all) {
   auto& without = arguments.without;
   for (auto id : without)
     if (!has_replicas(all, id)
@@ -92,7 +92,7 @@ int cancel_reassignments(const reassign_arguments& arguments, const streams& to,
 result<placement> plan(reassign_arguments arguments, const wire::move_report& balancer, admin_client& client) {
   for (const auto& broker : balancer.drained)
     arguments.without.push_back(broker.node);
-  auto view = look_at_partitions(client);
+  auto view = operations::look_at_partitions(client);
   if (!view)
     return fail(std::move(view));
   auto all = look_at_replicas(client, arguments.topics);
@@ -102,7 +102,7 @@ result<placement> plan(reassign_arguments arguments, const wire::move_report& ba
   if (!brokers)
     return fail(std::move(brokers));
   for (auto& broker : *brokers)
-    broker.is_cordoned = is_cordoned(client, broker.node.value());
+    broker.is_cordoned = admin_requests::is_cordoned(client, broker.node.value());
   if (auto placed = place_anew(arguments, *brokers, *all); !placed)
     return fail(std::move(placed));
   return all;
@@ -110,24 +110,26 @@ result<placement> plan(reassign_arguments arguments, const wire::move_report& ba
 
 /// Otherwise the balancer would move replicas back to the brokers of --without.
 result<void> keep_off(const reassign_arguments& arguments, const streams& to, admin_client& client) {
-  std::vector<partition_pin> pins;
+  std::vector<admin_requests::partition_pin> pins;
   for (const auto& topic : arguments.topics)
     pins.push_back({topic});
   auto is_drain = pins.empty();
-  return (is_drain ? set_drained(client, arguments.without, true) : set_pins(client, std::move(pins))).map([&] {
-    report(to, is_drain ? "auto_balance is on, so the brokers stay drained until `troupe cluster undrain`"
-                        : "auto_balance is on, so the topics stay pinned until `troupe cluster unpin`");
-  });
+  return (is_drain ? admin_requests::set_drained(client, arguments.without, true)
+                   : admin_requests::set_pins(client, std::move(pins)))
+      .map([&] {
+        report(to, is_drain ? "auto_balance is on, so the brokers stay drained until `troupe cluster undrain`"
+                            : "auto_balance is on, so the topics stay pinned until `troupe cluster unpin`");
+      });
 }
 
 int reassign(const reassign_arguments& arguments, const streams& to, admin_client& client) {
-  if (auto allowed = arguments.only_shows ? check_may_alter_cluster(client) : result<void>{}; !allowed)
+  if (auto allowed = arguments.only_shows ? operations::check_may_alter_cluster(client) : result<void>{}; !allowed)
     return report(to, allowed.error());
   if (arguments.cancels)
     return cancel_reassignments(arguments, to, client);
-  const auto described = describe_moves(client);
-  if (!described && is_unavailable(described.error()))
-    return report(to, "cannot check which brokers are drained: " + sentence_of(described.error()));
+  const auto described = admin_requests::describe_moves(client);
+  if (!described && admin_requests::is_unavailable(described.error()))
+    return report(to, "cannot check which brokers are drained: " + operations::sentence_of(described.error()));
   auto balancer = described.value_or(wire::move_report{});
   auto all = plan(arguments, balancer, client);
   if (!all)
@@ -144,7 +146,7 @@ int reassign(const reassign_arguments& arguments, const streams& to, admin_clien
     return report(to, refused.error());
   if (balancer.auto_balance && !arguments.without.empty())
     if (auto kept = keep_off(arguments, to, client); !kept)
-      refused->push_back(sentence_of(kept.error()));
+      refused->push_back(operations::sentence_of(kept.error()));
   progress shown{to.err, arguments.shows_progress};
   auto done = wait_for_copies(client, *all, arguments.give_up_ms, shown);
   for (auto& why : *refused)

@@ -27,7 +27,7 @@ struct refill_arguments {
   std::int64_t give_up_ms = 3'600'000;
 };
 
-result<void> run_refill(const refill_arguments& arguments, const refill_target& target,
+result<void> run_refill(const refill_arguments& arguments, const operations::refill_target& target,
                         const admin_client::topic_info& topic, const streams& to, admin_client& client) {
   constexpr std::int64_t poll_ms = 200;
   const interruption interrupted;
@@ -36,11 +36,13 @@ result<void> run_refill(const refill_arguments& arguments, const refill_target& 
     shown.show([&] { return "checking the other copy at offset " + std::to_string(at.value()); });
     return !interrupted.has_come();
   };
-  auto epoch =
-      read_refill_source(client, target, topic, goes_on).and_then([&] { return begin_refill(client, target); });
+  auto epoch = operations::read_refill_source(client, target, topic, goes_on).and_then([&] {
+    return operations::begin_refill(client, target);
+  });
   if (!epoch)
     return fail(std::move(epoch));
-  for (const poll_timer timer{&client, arguments.give_up_ms}; !is_refilled(client, target, *epoch).value_or(false);) {
+  for (const poll_timer timer{&client, arguments.give_up_ms};
+       !operations::is_refilled(client, target, *epoch).value_or(false);) {
     shown.show([] { return "copying the replica"; });
     if (interrupted.has_come() || !timer.pause(poll_ms))
       return fail(errc::timed_out, "the replica is not in sync yet; the refill continues in the background");
@@ -49,15 +51,17 @@ result<void> run_refill(const refill_arguments& arguments, const refill_target& 
 }
 
 int refill_replica(const refill_arguments& arguments, const streams& to, admin_client& client) {
-  const refill_target target{arguments.topic, partition_id{arguments.partition}, arguments.broker};
-  const auto topic = check_permissions(client, {{acl_operation::alter, acl_resource::cluster},
-                                                {acl_operation::read, acl_resource::topic, arguments.topic}})
-                         .and_then([&] { return check_refill(client, target); });
+  const operations::refill_target target{arguments.topic, partition_id{arguments.partition}, arguments.broker};
+  const auto topic = operations::check_permissions(
+                         client, {{security::acl_operation::alter, security::acl_resource::cluster},
+                                  {security::acl_operation::read, security::acl_resource::topic, arguments.topic}})
+                         .and_then([&] { return operations::check_refill(client, target); });
   if (!topic)
     return report(to, topic.error());
   auto discards = [] {
-    return discard_list{"The partition has one replica less in sync until the new copy is complete. If that is below "
-                        "min.insync.replicas, it refuses acks=all for so long."};
+    return operations::discard_list{
+        "The partition has one replica less in sync until the new copy is complete. If that is below "
+        "min.insync.replicas, it refuses acks=all for so long."};
   };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards, &client))
     return exit_failed;

@@ -20,13 +20,13 @@ bool contains(const std::vector<std::int32_t>& brokers, std::int32_t broker) {
   return std::find(brokers.begin(), brokers.end(), broker) != brokers.end();
 }
 
-struct share {
+struct broker_share {
   int replicas = 0;
   int leads = 0;
 };
 
-std::map<std::int32_t, share> shares(const placement& all, std::vector<std::int32_t> placed_partition::*when) {
-  std::map<std::int32_t, share> found;
+std::map<std::int32_t, broker_share> shares(const placement& all, std::vector<std::int32_t> placed_partition::*when) {
+  std::map<std::int32_t, broker_share> found;
   for (auto& one : all) {
     auto& replicas = one.*when;
     for (auto broker : replicas)
@@ -44,12 +44,12 @@ std::string change(int from, int into) {
 } // namespace
 
 result<placement> look_at_replicas(admin_client& client, const std::vector<std::string>& topics) {
-  auto there = list_established_replicas(client);
+  auto there = admin_requests::list_established_replicas(client);
   if (!there)
     return fail(std::move(there));
   for (auto& name : topics)
     if (std::none_of(there->begin(), there->end(), [&](auto& topic) { return topic.name == name; }))
-      return is_hidden_topic(client, name)
+      return operations::is_hidden_topic(client, name)
                  ? fail(errc::permission_denied, "permission denied: this needs Describe on the topic '" + name + "'")
                  : fail(errc::unknown_topic_or_partition, "there is no topic '" + name + "'");
   auto copies = client.list_reassignments();
@@ -98,7 +98,7 @@ result<std::vector<std::string>> begin_copies(admin_client& client, placement& a
   for (auto& one : all)
     if (one.changes())
       targets[{one.topic, one.partition.value()}] = one.after;
-  auto started = move_replicas(client, targets);
+  auto started = admin_requests::move_replicas(client, targets);
   if (!started)
     return fail(std::move(started));
   std::vector<std::string> refused;
@@ -120,7 +120,7 @@ result<void> wait_for_copies(admin_client& client, const placement& all, std::in
     if (!left && (interrupted.has_come() || stalled.has_expired()))
       return fail(std::move(left));
     if (!left) { // a node that has died: others answer next time
-      shown.show([&] { return sentence_of(left.error()); });
+      shown.show([&] { return operations::sentence_of(left.error()); });
       continue;
     }
     if (*left == 0)
@@ -130,9 +130,9 @@ result<void> wait_for_copies(admin_client& client, const placement& all, std::in
       stalled.restart();
     }
     if (interrupted.has_come() || stalled.has_expired())
-      return fail(errc::timed_out, "partitions still being reassigned: " + with_commas(*left)
+      return fail(errc::timed_out, "partitions still being reassigned: " + operations::with_commas(*left)
                                        + "; the reassignment continues in the background");
-    shown.show([&] { return "partitions still being reassigned: " + with_commas(*left); });
+    shown.show([&] { return "partitions still being reassigned: " + operations::with_commas(*left); });
   }
 }
 

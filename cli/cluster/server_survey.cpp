@@ -20,7 +20,7 @@ void ask_server(connection_arguments connection, server_opinion& one) {
       if (auto quorum = opened->admin().describe_quorum(); quorum && quorum->leader >= 0) {
         one.controller = quorum->leader;
         one.controller_epoch = quorum->term;
-      } else if (!quorum && !is_unavailable(quorum.error())) {
+      } else if (!quorum && !admin_requests::is_unavailable(quorum.error())) {
         one.quorum_refusal = quorum.error().detail;
       }
       return cluster.id;

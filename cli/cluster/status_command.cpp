@@ -42,7 +42,7 @@ int show_status_at(const status_arguments& arguments, const streams& to, session
     return exit_failed;
   }
   status->warnings.insert(status->warnings.end(), warnings.begin(), warnings.end());
-  auto problems = problems_of(*status);
+  auto problems = operations::problems_of(*status);
   if (arguments.is_json) {
     to.out << status_as_json(*status) << '\n';
     return problems.empty() ? exit_done : exit_failed;

@@ -41,7 +41,7 @@ result<void> check_sees_all_topics(admin_client& client, const metadata::stop_fa
 }
 
 result<metadata::stop_verdict> ask_about_stop(admin_client& client, const stop_arguments& arguments) {
-  auto facts = collect_stop_facts(client);
+  auto facts = admin_requests::collect_stop_facts(client);
   if (!facts)
     return fail(std::move(facts));
   auto verdict = metadata::check_stop(*facts, arguments.node);
@@ -92,7 +92,7 @@ int ok_to_stop(const stop_arguments& arguments, const streams& to, admin_client&
   const poll_timer timer{&client, arguments.connection.wait_ms};
   auto verdict = ask_about_stop(client, arguments);
   for (std::string shown; may_change_by_waiting(verdict, arguments.accepts_downtime) && !timer.has_expired();) {
-    auto why = verdict ? verdict->obstacles.front().message : sentence_of(verdict.error());
+    auto why = verdict ? verdict->obstacles.front().message : operations::sentence_of(verdict.error());
     if (std::exchange(shown, why) != why && !arguments.is_json)
       to.err << "waiting: " << printable(why) << std::endl;
     timer.pause(stop_poll_interval_ms);
@@ -102,8 +102,9 @@ int ok_to_stop(const stop_arguments& arguments, const streams& to, admin_client&
     return print_stop_verdict(arguments, to, *verdict);
   if (verdict.error() == errc::invalid_argument)
     return report(to, verdict.error());
-  return print_stop_verdict(arguments, to,
-                            {{{"unknown", "the state of the cluster is unknown: " + sentence_of(verdict.error())}}});
+  return print_stop_verdict(
+      arguments, to,
+      {{{"unknown", "the state of the cluster is unknown: " + operations::sentence_of(verdict.error())}}});
 }
 
 } // namespace

@@ -34,7 +34,7 @@ void add_profile_option(CLI::App& app, connection_arguments& connection) {
   auto choose = [&app, &connection](const std::string& name) {
     auto chosen = with_profile(connection, name);
     if (!chosen)
-      throw CLI::ValidationError("--profile", sentence_of(chosen.error()));
+      throw CLI::ValidationError("--profile", operations::sentence_of(chosen.error()));
     connection = std::move(*chosen);
     if (name != no_profile)
       for (const auto* other : {"--server", "--command-config"})
@@ -136,7 +136,7 @@ int with_session(const streams& to, const connection_arguments& arguments, const
   if (arguments.wait_ms > hint_timeout_ms && ::isatty(STDERR_FILENO) == 1) {
     admin_client probe{(*opened)->admin().access(), {.timeout_ms = hint_timeout_ms, .bootstrap_wait_ms = 0}};
     if (auto brokers = probe.live_brokers(); !brokers && (*opened)->check_login())
-      report(to, "waiting: " + sentence_of(brokers.error()));
+      report(to, "waiting: " + operations::sentence_of(brokers.error()));
   }
   return body(**opened);
 }

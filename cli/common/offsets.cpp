@@ -13,7 +13,7 @@ namespace {
 /// YYYYMMDDhhmm or YYYYMMDDhhmmss of this century. As milliseconds, it would be a time in 1976 or after 2600.
 bool is_date_without_separators(const std::string& digits) {
   return (digits.size() == 12 || digits.size() == 14) && digits.starts_with("20")
-         && parse_date(digits.substr(0, 4) + '-' + digits.substr(4, 2) + '-' + digits.substr(6, 2));
+         && operations::parse_date(digits.substr(0, 4) + '-' + digits.substr(4, 2) + '-' + digits.substr(6, 2));
 }
 
 } // namespace
@@ -28,10 +28,10 @@ std::string time_unit_warning(std::string_view text) {
            "@2026-01-31T12:00:00Z";
 }
 
-result<start_point> read_start(const streams& to, std::string_view text) {
+result<admin_requests::start_point> read_start(const streams& to, std::string_view text) {
   if (const auto warning = time_unit_warning(text); !warning.empty())
     report(to, "warning: " + warning);
-  return parse_start(text);
+  return operations::parse_start(text);
 }
 
 result<topic_info> select_partitions(admin_client& client, const std::string& topic,

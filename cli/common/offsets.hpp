@@ -17,7 +17,7 @@ struct streams;
 /// Empty unless the text is a number after @ that is probably not meant as milliseconds.
 std::string time_unit_warning(std::string_view text);
 /// parse_start(), which also prints that warning.
-result<start_point> read_start(const streams& to, std::string_view text);
+result<admin_requests::start_point> read_start(const streams& to, std::string_view text);
 
 /// The topic with only these partitions, or with all if the list is empty.
 result<topic_info> select_partitions(admin_client& client, const std::string& topic,

@@ -26,7 +26,7 @@ int report(const streams& to, const error& problem) {
                       + "; the node is not running, or advertises an address that works only outside this container: "
                         "add a second listener to KAFKA_ADVERTISED_LISTENERS, and name it with --server");
   return report(to,
-                sentence_of(problem)
+                operations::sentence_of(problem)
                     + (is_refused ? "; specify another broker with --server, or start one with `troupe node`" : ""));
 }
 

@@ -16,7 +16,8 @@ constexpr std::int64_t progress_interval_ms = 1000;
 } // namespace
 
 progress::progress(std::ostream& err, bool is_wanted)
-    : err_(err), is_terminal_(::isatty(STDERR_FILENO) == 1), next_ms_(monotonic_ms() + progress_interval_ms) {
+    : err_(err), is_terminal_(::isatty(STDERR_FILENO) == 1),
+      next_ms_(operations::monotonic_ms() + progress_interval_ms) {
   is_shown_ = is_wanted || is_terminal_;
 }
 
@@ -26,7 +27,7 @@ progress::~progress() {
 }
 
 void progress::show(const std::function<std::string()>& text) {
-  auto now = is_shown_ ? monotonic_ms() : 0;
+  auto now = is_shown_ ? operations::monotonic_ms() : 0;
   if (!is_shown_ || now < next_ms_)
     return;
   next_ms_ = now + progress_interval_ms;

@@ -11,7 +11,7 @@
 
 namespace troupe::command {
 
-class progress : public progress_sink {
+class progress : public operations::progress_sink {
 public:
   /// Shows something if standard error is a terminal, or if `is_wanted`.
   progress(std::ostream& err, bool is_wanted);

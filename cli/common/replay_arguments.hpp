@@ -10,15 +10,16 @@ struct replay_arguments {
   connection_arguments connection;
   bool is_json = false;
   std::string name;
-  replay_options options;
+  application_support::replay_options options;
 
   /// Adds --dry-run and the options that select letters.
   void add_to(CLI::App& replay);
 };
 
 /// Calls `replay` so that Ctrl-C ends it after the current transaction, which is an error. Prints its warnings.
-result<replay_report> run_replay(const replay_arguments& arguments, const streams& to, admin_client& admin,
-                                 result<replay_report> (*replay)(admin_client&, const std::string&,
-                                                                 const replay_options&));
+result<application_support::replay_report>
+run_replay(const replay_arguments& arguments, const streams& to, admin_client& admin,
+           result<application_support::replay_report> (*replay)(admin_client&, const std::string&,
+                                                                const application_support::replay_options&));
 
 } // namespace troupe::command

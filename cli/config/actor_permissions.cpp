@@ -20,7 +20,7 @@ using acl_set = std::set<security::acl_binding>;
 
 /// Before the file is applied. It is empty for a check of the file alone.
 struct cluster_snapshot {
-  actors_by_name actors{};
+  admin_requests::actors_by_name actors{};
   std::set<std::string> running_actors{};
   std::set<std::string> topics{};
   acl_set acls{};
@@ -63,7 +63,7 @@ topology::actor_usage usage_of_stored(const metadata::actor_definition& actor, c
   return usage_of(actor, builtin, builtin.types().contains(actor.type) && !has_own_type(actor));
 }
 
-topology::profiled_actors profile_actors(const config::topology& file, actors_by_name stored) {
+topology::profiled_actors profile_actors(const config::topology& file, admin_requests::actors_by_name stored) {
   const auto builtin = all_builtin_types();
   topology::profiled_actors all;
   for (const auto& entry : file.actors) {
@@ -84,7 +84,7 @@ topology::profiled_actors profile_actors(const config::topology& file, actors_by
 /// What the actors of a file need, with their principals.
 class file_needs {
 public:
-  file_needs(const config::topology& file, const actors_by_name& stored)
+  file_needs(const config::topology& file, const admin_requests::actors_by_name& stored)
       : file_(file), actors_(profile_actors(file, stored)) {
     for (const auto& topic : file.topics)
       declared_topics_.insert(topic.name);
@@ -171,7 +171,8 @@ config::mistake missing_acl_note(const config::topology& file, const config::act
 }
 
 /// Those of the cluster's actors that applying the file leaves.
-actors_by_name remaining_actors(actors_by_name stored, const config::topology& file, bool prune) {
+admin_requests::actors_by_name remaining_actors(admin_requests::actors_by_name stored, const config::topology& file,
+                                                bool prune) {
   std::erase_if(stored, [&](const auto& actor) {
     return prune
            && std::ranges::none_of(file.actors, [&](const auto& one) { return one.definition.name == actor.first; });
@@ -289,7 +290,7 @@ config::mistakes check_grants(const config::topology& file) {
 result<actor_grants> granted_acls(admin_client& admin, const config::topology& file, bool prune) {
   if (file.granted_actors.empty())
     return actor_grants{};
-  return list_actors(admin).map([&](const auto& stored) {
+  return admin_requests::list_actors(admin).map([&](const auto& stored) {
     return file_needs{file, remaining_actors(stored, file, prune)}.grants();
   });
 }
@@ -315,11 +316,11 @@ config::mistakes note_actor_acls(admin_client& admin, const config::topology& fi
   if (file.actors.empty() && !prune)
     return {};
   const auto listed = security_admin{admin}.list_acls();
-  const auto stored = listed.and_then([&](const auto&) { return list_actors(admin); });
+  const auto stored = listed.and_then([&](const auto&) { return admin_requests::list_actors(admin); });
   if (!stored)
     return {};
   cluster_snapshot cluster{.actors = *stored, .acls = {listed->begin(), listed->end()}};
-  for (const auto& node : list_workers(admin).value_or(std::vector<worker::node_report>{}))
+  for (const auto& node : admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{}))
     for (const auto& one : node.instances)
       if (one.state == worker::instance_state::running)
         cluster.running_actors.insert(one.actor);

@@ -54,7 +54,7 @@ result<read_options> to_read_options(const consume_arguments& arguments, const s
   if (arguments.until)
     options.until.push_back(*until);
   if (arguments.until_end)
-    options.until.push_back({start_point::kind::end});
+    options.until.push_back({admin_requests::start_point::kind::end});
   if (arguments.is_regex)
     for (const auto& pattern : std::exchange(options.topics, {})) {
       if (RE2 compiled{pattern, RE2::Quiet}; !compiled.ok())
@@ -91,19 +91,20 @@ struct record_printer {
   bool wants_more() const { return out && status && printed < arguments.count; }
 
   std::string summary() const {
-    return with_commas(printed) + " records, " + bytes_for_people(static_cast<double>(size_bytes));
+    return operations::with_commas(printed) + " records, "
+           + operations::bytes_for_people(static_cast<double>(size_bytes));
   }
 
   /// `shown` owns the text.
-  bool convert(byte_format as, const shown_record& record, std::optional<std::string_view>& part, decoded_part& decoded,
-               std::string& shown) {
-    if (as == byte_format::text || !part)
+  bool convert(operations::byte_format as, const shown_record& record, std::optional<std::string_view>& part,
+               decoded_part& decoded, std::string& shown) {
+    if (as == operations::byte_format::text || !part)
       return true;
-    auto converted = format_bytes(as, *part);
+    auto converted = operations::format_bytes(as, *part);
     if (!converted) {
       status = fail(errc::wrong_format, "offset " + std::to_string(record.offset.value()) + " of "
                                             + std::string{record.topic} + '-' + std::to_string(record.partition.value())
-                                            + ": " + counted(part->size(), "byte")
+                                            + ": " + operations::counted(part->size(), "byte")
                                             + " are not an integer of that size; try hex");
       return false;
     }
@@ -234,7 +235,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
     return report(to, closed.error());
   selection->report_missing_fields();
   if (printer.printed == 0 && !options->until.empty() && !options->group
-      && options->from.where == start_point::kind::end)
+      && options->from.where == admin_requests::start_point::kind::end)
     report(to,
            "nothing to print: reading began at the end of each partition; use --from beginning for existing records");
   return report_output(to, printer);
@@ -347,7 +348,7 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
       ->type_name("TEXT");
   for (auto [noun, format] :
        {std::pair{"key", &arguments->selecting.key_format}, {"value", &arguments->selecting.value_format}})
-    add_choice(*consume.app, "--" + std::string{noun} + "-format", *format, byte_formats_by_name(),
+    add_choice(*consume.app, "--" + std::string{noun} + "-format", *format, operations::byte_formats_by_name(),
                "Print it as text, hex, base64, int16, int32 or int64 [text]")
         ->type_name("FORMAT");
   add_json_flag(*consume.app, arguments->is_json, "Print each record as one JSON object per line");

@@ -293,9 +293,10 @@ std::size_t job_schedule::returned() const {
 }
 
 std::string job_schedule::summary() const {
-  return "jobs: " + with_commas(succeeded_) + " succeeded, " + with_commas(failed_)
-         + (knows_rules_ ? " failed (" + with_commas(discarded_) + " discarded), " : " failed, ")
-         + with_commas(returned()) + " returned to the queue; " + counted(failed_runs_, "failed run");
+  return "jobs: " + operations::with_commas(succeeded_) + " succeeded, " + operations::with_commas(failed_)
+         + (knows_rules_ ? " failed (" + operations::with_commas(discarded_) + " discarded), " : " failed, ")
+         + operations::with_commas(returned()) + " returned to the queue; "
+         + operations::counted(failed_runs_, "failed run");
 }
 
 } // namespace troupe::command

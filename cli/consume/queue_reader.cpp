@@ -74,14 +74,16 @@ private:
 
   /// plan() sets the start of every topic that exists. All records of one that is created later, even under the same
   /// name, come after that start.
-  bool starts_at_earliest() const { return options_.sets_start && reading_.from.where != start_point::kind::end; }
+  bool starts_at_earliest() const {
+    return options_.sets_start && reading_.from.where != admin_requests::start_point::kind::end;
+  }
 
   result<void> plan() {
     admin_client::topic_offsets starts;
     for (const auto& name : reading_.topics) {
       auto topic = admin_.await_topic(name);
-      auto from =
-          topic.and_then([this](const topic_info& found) { return resolve_start(admin_, found, reading_.from); });
+      auto from = topic.and_then(
+          [this](const topic_info& found) { return admin_requests::resolve_start(admin_, found, reading_.from); });
       auto ends = from ? admin_.list_offsets(*topic, admin_client::latest) : from;
       if (!ends)
         return fail(std::move(ends));
@@ -108,13 +110,14 @@ private:
 
   /// A worker without DescribeConfigs on its group assumes the defaults.
   void read_rules(admin_client& admin) {
-    if (!options_.jobs || monotonic_ms() < rules_due_ms_)
+    if (!options_.jobs || operations::monotonic_ms() < rules_due_ms_)
       return;
     const auto configs = admin.describe_configs({admin_client::resource_type::group, *reading_.group});
     if (configs)
       set_rules(delivery_rules_of(*configs));
-    rules_due_ms_ =
-        !configs && configs.error() == errc::permission_denied ? INT64_MAX : monotonic_ms() + delivery_rules_check_ms;
+    rules_due_ms_ = !configs && configs.error() == errc::permission_denied
+                        ? INT64_MAX
+                        : operations::monotonic_ms() + delivery_rules_check_ms;
   }
 
   /// A broker never copies a failed record to its own topic, so the worker must not rely on that copy.
@@ -147,13 +150,13 @@ private:
     const auto written = options_.on_records(own);
     for (std::size_t i = 0; i < written && !options_.jobs; ++i)
       done.push_back({own[i].id, options_.verdict});
-    served_at_ms_ = received_at_ms_ = monotonic_ms();
+    served_at_ms_ = received_at_ms_ = operations::monotonic_ms();
     check_group(queue_check_ms);
     acquire(std::move(done));
   }
 
   caf::behavior make_behavior() {
-    const auto wait_ms = std::clamp<std::int64_t>(jobs_due_ms_ - monotonic_ms(), 1, queue_poll_ms);
+    const auto wait_ms = std::clamp<std::int64_t>(jobs_due_ms_ - operations::monotonic_ms(), 1, queue_poll_ms);
     return {[this](const client::records_acquired& acquired) { on_acquired(acquired.records); },
             [this](const client::acknowledgement_failed& failed) {
               options_.on_warning("records may be delivered again: " + failed.why.message());
@@ -184,8 +187,9 @@ private:
       jobs.schedule().enter(job_schedule::phase::stopping);
     else if (next.max_records == 0)
       jobs.schedule().enter(job_schedule::phase::finishing);
-    const auto effects = jobs.advance(
-        monotonic_ms(), [self = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(self, caf::ok_atom::value); });
+    const auto effects = jobs.advance(operations::monotonic_ms(), [self = caf::actor_cast<caf::actor>(self_)] {
+      caf::anon_send(self, caf::ok_atom::value);
+    });
     std::ranges::for_each(effects.messages, std::ref(options_.on_warning));
     std::ranges::copy(effects.verdicts, std::back_inserter(next.acknowledgements));
     status_ = status_ ? jobs.status() : status_;
@@ -211,7 +215,7 @@ private:
     if (wanted == 0 && !std::exchange(is_draining_, true))
       self_->send(consumer_, client::drain_share_consumer{});
     if (jobs && !jobs->schedule().is_idle()) {
-      received_at_ms_ = monotonic_ms();
+      received_at_ms_ = operations::monotonic_ms();
     } else if (is_drained_) {
       is_closing_ = true;
       self_->send(consumer_, client::close_share_consumer{admin_.options().timeout_ms, jobs != nullptr});
@@ -220,11 +224,11 @@ private:
 
   /// The consumer retries for ever, and does not know what other members have finished.
   void check_group(std::int64_t interval_ms) {
-    if (is_draining_ || !status_ || monotonic_ms() - checked_at_ms_ < interval_ms)
+    if (is_draining_ || !status_ || operations::monotonic_ms() - checked_at_ms_ < interval_ms)
       return;
     admin_client impatient{admin_.access(), {.timeout_ms = queue_check_ms, .bootstrap_wait_ms = 0}};
     auto positions = read_share_progress(impatient, *reading_.group);
-    checked_at_ms_ = monotonic_ms();
+    checked_at_ms_ = operations::monotonic_ms();
     if (positions) {
       served_at_ms_ = checked_at_ms_;
       read_rules(impatient);
@@ -287,7 +291,7 @@ private:
   admin_client::topic_offsets ends_;
   std::optional<timestamp_ms> began_at_; ///< by the broker's clock, if it reports spent records
   result<void> status_;
-  std::int64_t received_at_ms_ = monotonic_ms();
+  std::int64_t received_at_ms_ = operations::monotonic_ms();
   std::int64_t served_at_ms_ = received_at_ms_;
   std::int64_t checked_at_ms_ = received_at_ms_;
   std::int64_t rules_due_ms_ = 0;

@@ -77,13 +77,13 @@ result<void> record_reader::start() {
 /// The start counts as handled: a group commits it, and so misses nothing that arrives while it has no member.
 result<void> record_reader::plan_topic(const topic_info& topic, const client::offset_map& committed,
                                        start_map& starts) {
-  auto from = resolve_start(admin_, topic, options_.from, options_.is_read_committed);
+  auto from = admin_requests::resolve_start(admin_, topic, options_.from, options_.is_read_committed);
   auto high_watermarks = from ? admin_.list_offsets(topic, admin_client::latest) : from;
   if (!high_watermarks)
     return fail(std::move(high_watermarks));
-  std::vector<offsets_by_partition> stops;
+  std::vector<admin_requests::offsets_by_partition> stops;
   for (const auto& until : options_.until) {
-    auto stop = resolve_start(admin_, topic, until, options_.is_read_committed);
+    auto stop = admin_requests::resolve_start(admin_, topic, until, options_.is_read_committed);
     if (!stop)
       return fail(std::move(stop));
     stops.push_back(std::move(*stop));
@@ -138,10 +138,10 @@ caf::behavior record_reader::make_behavior() {
 
 void record_reader::poll() {
   self_->receive(behavior_);
-  if (!options_.group || !consumer_ || is_committing_ || monotonic_ms() < commit_at_ms_ || handled_.empty()
+  if (!options_.group || !consumer_ || is_committing_ || operations::monotonic_ms() < commit_at_ms_ || handled_.empty()
       || handled_ == committed_)
     return;
-  commit_at_ms_ = monotonic_ms() + commit_interval_ms;
+  commit_at_ms_ = operations::monotonic_ms() + commit_interval_ms;
   is_committing_ = true;
   committed_ = handled_;
   self_->send(consumer_, client::commit_offsets{handled_});
@@ -217,13 +217,14 @@ void record_reader::advance(const client::named_partition& partition, offset nex
   handled_[partition] = {std::min(next, end)};
   if (next >= end)
     ends_.erase(partition);
-  active_at_ms_ = monotonic_ms();
+  active_at_ms_ = operations::monotonic_ms();
 }
 
 /// The consumer retries for ever, and says nothing whether its topics are idle or their leaders are gone.
 void record_reader::check_cluster() {
   if (is_closing_
-      || monotonic_ms() - std::max(active_at_ms_, checked_at_ms_) < std::min(options_.give_up_ms / 4, cluster_check_ms))
+      || operations::monotonic_ms() - std::max(active_at_ms_, checked_at_ms_)
+             < std::min(options_.give_up_ms / 4, cluster_check_ms))
     return;
   admin_client probe{admin_.access(), {.timeout_ms = cluster_check_ms, .bootstrap_wait_ms = 0}};
   auto ignore = [](const auto&) {};
@@ -235,7 +236,7 @@ void record_reader::check_cluster() {
         .and_then([&](const topic_info& topic) { return probe.list_offsets(topic, admin_client::latest); })
         .map([&](const auto&) { warn_of_store(probe, one.topic); });
   }();
-  checked_at_ms_ = monotonic_ms();
+  checked_at_ms_ = operations::monotonic_ms();
   if (served)
     active_at_ms_ = checked_at_ms_;
   else if (checked_at_ms_ - active_at_ms_ > options_.give_up_ms)
@@ -247,8 +248,8 @@ void record_reader::check_cluster() {
 void record_reader::warn_of_store(admin_client& probe, const std::string& topic) {
   if (!on_warning_ || !may_have_store_)
     return;
-  auto overview = describe_tiers(probe, std::vector{topic});
-  may_have_store_ = overview || is_unavailable(overview.error());
+  auto overview = admin_requests::describe_tiers(probe, std::vector{topic});
+  may_have_store_ = overview || admin_requests::is_unavailable(overview.error());
   for (const auto& problem : overview ? overview->problems : std::vector<std::string>{})
     if (store_problems_.insert(problem).second)
       on_warning_("old records may be delayed: " + problem);

@@ -14,8 +14,8 @@ struct read_options {
   std::string pattern{};                  ///< a group also follows the topics that match it later
   std::vector<std::int32_t> partitions{}; ///< empty: all
   std::optional<std::string> group{};
-  start_point from{};               ///< of partitions without a committed offset
-  std::vector<start_point> until{}; ///< a partition ends before the first of these
+  admin_requests::start_point from{};               ///< of partitions without a committed offset
+  std::vector<admin_requests::start_point> until{}; ///< a partition ends before the first of these
   bool is_read_committed = false;
   std::int64_t give_up_ms = 120'000;
 };
@@ -67,7 +67,7 @@ private:
   bool is_committing_ = false;
   bool is_closing_ = false;
   std::int64_t commit_at_ms_ = 0;
-  std::int64_t active_at_ms_ = monotonic_ms();
+  std::int64_t active_at_ms_ = operations::monotonic_ms();
   std::int64_t checked_at_ms_ = 0;
   std::int64_t checks_ = 0;
   bool may_have_store_ = true;

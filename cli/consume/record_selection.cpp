@@ -22,13 +22,14 @@ constexpr std::int64_t unknown_id_retry_ms = 10'000;
 /// counts for binary data, and where a filter spells it out.
 class filtered_part {
 public:
-  filtered_part(std::optional<std::string_view> data, std::optional<std::string_view> content, byte_format format)
+  filtered_part(std::optional<std::string_view> data, std::optional<std::string_view> content,
+                operations::byte_format format)
       : content_(content) {
-    if (!data || format == byte_format::text)
+    if (!data || format == operations::byte_format::text)
       return;
-    printed_ = format_bytes(format, *data);
+    printed_ = operations::format_bytes(format, *data);
     auto is_control = [](unsigned char c) { return c < ' ' && std::isspace(c) == 0; };
-    is_binary_ = (format != byte_format::hex && format != byte_format::base64)
+    is_binary_ = (format != operations::byte_format::hex && format != operations::byte_format::base64)
                  || std::ranges::any_of(content.value_or(""), is_control) || !is_utf8(content.value_or(""));
   }
 

@@ -24,8 +24,8 @@ struct selection_arguments {
   std::shared_ptr<const re2::RE2> pattern{};
   std::vector<schema_client::field_condition> conditions{};
   std::string condition_text{}; ///< all conditions as they were typed, between blanks
-  byte_format key_format = byte_format::text;
-  byte_format value_format = byte_format::text;
+  operations::byte_format key_format = operations::byte_format::text;
+  operations::byte_format value_format = operations::byte_format::text;
 
   void add_to(CLI::App& consume);
 };

@@ -66,7 +66,7 @@ std::string tar_entry(const std::string& name, const std::string& content) {
   name.substr(slash + 1).copy(&header[0], 100);
   set_octal(100, 7, 0600);
   set_octal(124, 11, content.size());
-  set_octal(136, 11, wall_time().value() / 1'000);
+  set_octal(136, 11, operations::wall_time().value() / 1'000);
   header.replace(148, 9, "        0"); // the checksum counts as blanks; '0' is a regular file
   header.replace(257, 5, "ustar").replace(263, 2, "00");
   name.substr(0, slash).copy(&header[345], 155);
@@ -91,7 +91,7 @@ public:
     auto cluster = session_.admin().describe_cluster();
     std::set<std::string> hosts;
     if (!cluster) {
-      missing_.push_back("the cluster: " + sentence_of(cluster.error()));
+      missing_.push_back("the cluster: " + operations::sentence_of(cluster.error()));
       for (const auto& server : session_.servers())
         hosts.insert(config::parse_address(server)->host);
       return hosts;
@@ -126,7 +126,8 @@ public:
       first = fetch("v1/overview");
     }
     if (!first)
-      return missing_.push_back("the admin listener " + address + ": " + sentence_of(first.error()) + "; see --admin");
+      return missing_.push_back("the admin listener " + address + ": " + operations::sentence_of(first.error())
+                                + "; see --admin");
     if (first->status == 200 && first->body.find(cluster_id_) == std::string::npos)
       return missing_.push_back("the admin listener " + address + ": it belongs to another cluster; see --admin");
     for (auto page : bundled_pages) {
@@ -134,7 +135,8 @@ public:
       if (auto got = fetch(page); got && (got->status == 200 || (page == "health" && got->status == 503)))
         files_[name] = redacted(got->body);
       else
-        missing_.push_back(name + ": " + (got ? "HTTP " + std::to_string(got->status) : sentence_of(got.error())));
+        missing_.push_back(name + ": "
+                           + (got ? "HTTP " + std::to_string(got->status) : operations::sentence_of(got.error())));
     }
   }
 
@@ -174,7 +176,7 @@ public:
     if (files_.empty())
       return report(to, "nothing could be collected; for a node that is down, give its configuration file or --log");
     json manifest{{"version", TROUPE_VERSION},
-                  {"time", utc_text(wall_time())},
+                  {"time", operations::utc_text(operations::wall_time())},
                   {"files", json_array(files_, [](const auto& file) { return file.first; })},
                   {"missing", missing_}};
     files_["manifest.json"] = redacted(to_line(manifest));
@@ -188,7 +190,7 @@ public:
     manifest["path"] = path;
     to.out << (arguments_.is_json
                    ? to_line(manifest)
-                   : "Wrote " + counted(files_.size(), "file") + " to " + path
+                   : "Wrote " + operations::counted(files_.size(), "file") + " to " + path
                          + ".\nIt names hosts, topics, groups and users, so read it before you share it.\n");
     return exit_done;
   }
@@ -235,9 +237,10 @@ std::vector<std::string> bundled_admins(const bundle_arguments& arguments,
 }
 
 int write_bundle(const bundle_arguments& arguments, const streams& to) {
-  auto path = arguments.output.empty()
-                  ? "troupe-bundle-" + as_file_name(utc_text(wall_time()).substr(0, 19)) + ".tar.gz"
-                  : arguments.output;
+  auto path =
+      arguments.output.empty()
+          ? "troupe-bundle-" + as_file_name(operations::utc_text(operations::wall_time()).substr(0, 19)) + ".tar.gz"
+          : arguments.output;
   if (std::error_code ignored; std::filesystem::exists(path, ignored))
     return report(to, path + " already exists: choose another file with --output");
   auto file = load_cluster_file(arguments.file, with_environment(arguments.request));

@@ -39,7 +39,8 @@ int run_doctor(const doctor_arguments& arguments, const streams& to) {
   auto errors = std::ranges::count(found, diagnosis_level::error, &diagnosis::level);
   auto warnings = std::ranges::count(found, diagnosis_level::warning, &diagnosis::level);
   to.out << (arguments.is_json ? lines
-                               : table.str() + counted(errors, "error") + ", " + counted(warnings, "warning") + ".\n");
+                               : table.str() + operations::counted(errors, "error") + ", "
+                                     + operations::counted(warnings, "warning") + ".\n");
   return errors > 0 || (arguments.is_strict && warnings > 0) ? exit_failed : exit_done;
 }
 

@@ -59,13 +59,13 @@ result<std::int64_t> median_sync_us(const std::string& directory) {
     return fail(errc::io_error, std::strerror(errno));
   const std::string page(4096, 'x');
   std::vector<std::int64_t> times;
-  const auto deadline_ms = monotonic_ms() + sync_sampling_ms;
+  const auto deadline_ms = operations::monotonic_ms() + sync_sampling_ms;
   do {
-    auto began_ns = monotonic_ns();
+    auto began_ns = operations::monotonic_ns();
     if (::pwrite(file.get(), page.data(), page.size(), 0) < 0 || ::fdatasync(file.get()) != 0)
       return fail(errc::io_error, std::strerror(errno));
-    times.push_back((monotonic_ns() - began_ns) / 1'000);
-  } while (times.size() < sync_samples && monotonic_ms() < deadline_ms);
+    times.push_back((operations::monotonic_ns() - began_ns) / 1'000);
+  } while (times.size() < sync_samples && operations::monotonic_ms() < deadline_ms);
   std::ranges::sort(times);
   return times[times.size() / 2];
 }
@@ -141,12 +141,12 @@ private:
     if (::statfs(existing.c_str(), &disk) != 0)
       return add("disk", level::error, directory + " cannot be examined: " + std::strerror(errno));
     auto size = [&](auto blocks) {
-      return bytes_for_people(static_cast<double>(blocks) * static_cast<double>(disk.f_frsize));
+      return operations::bytes_for_people(static_cast<double>(blocks) * static_cast<double>(disk.f_frsize));
     };
     add("disk", level_of(20 * disk.f_bavail < disk.f_blocks, 20 * disk.f_bavail < 3 * disk.f_blocks),
         directory + " has " + size(disk.f_bavail) + " of " + size(disk.f_blocks) + " free", "keep 15 % free");
     if (disk.f_files > 0 && disk.f_ffree < free_inodes_min)
-      add("disk", level::warning, directory + " has inodes for only " + counted(disk.f_ffree, "more file"));
+      add("disk", level::warning, directory + " has inodes for only " + operations::counted(disk.f_ffree, "more file"));
     for (auto [type, text] : unsuitable_file_systems)
       if (static_cast<unsigned>(disk.f_type) == type)
         add("disk", level::warning, directory + " is on " + text, "use a volume with XFS or ext4");
@@ -167,10 +167,10 @@ private:
     auto files = limit_of(RLIMIT_NOFILE).rlim_max; // a node raises its soft limit
     auto clients = divide_descriptors(files, node).client_connections;
     add("limits", node.is_broker() ? level_of(clients == 0, std::cmp_less(clients, node.connections_max)) : level::ok,
-        with_commas(files) + " open files allow about " + counted(clients, "client connection"),
+        operations::with_commas(files) + " open files allow about " + operations::counted(clients, "client connection"),
         "connections_max is " + std::to_string(node.connections_max) + ", so raise `ulimit -Hn` or LimitNOFILE");
     if (auto threads = limit_of(RLIMIT_NPROC).rlim_cur; threads < thread_limit_min)
-      add("limits", level::warning, "this user may run " + counted(threads, "thread"),
+      add("limits", level::warning, "this user may run " + operations::counted(threads, "thread"),
           "raise `ulimit -u` or LimitNPROC");
     if (limit_of(RLIMIT_FSIZE).rlim_cur != RLIM_INFINITY)
       add("limits", level::warning, "the size of files is limited", "set `ulimit -f unlimited`");
@@ -180,7 +180,7 @@ private:
     auto memory_bytes = limits.cgroup_bytes.value_or(limits.machine_bytes);
     add("limits", level_of(false, node.memory_bytes > memory_bytes),
         (limits.cgroup_bytes ? "the cgroup allows " : "the machine has ")
-            + bytes_for_people(static_cast<double>(memory_bytes)) + " of memory",
+            + operations::bytes_for_people(static_cast<double>(memory_bytes)) + " of memory",
         "memory_bytes is more than that");
   }
 
@@ -196,7 +196,7 @@ private:
       else if (bound)
         add("ports", level::ok, subject + "is free");
       else if (bound.error() != errc::in_use)
-        add("ports", level::error, subject + "is unusable: " + sentence_of(bound.error()),
+        add("ports", level::error, subject + "is unusable: " + operations::sentence_of(bound.error()),
             std::string{"if the host is right, as behind NAT, "} + bind_host_advice);
       else if (is_running)
         add("ports", level::ok, subject + "is in use, and the node is running");
@@ -256,7 +256,7 @@ std::string connection_problem(const net::address& peer) {
     auto code = begun && ::poll(&entry, 1, peer_probe_ms) == 1 ? net::connect_error(socket.get()) : ETIMEDOUT;
     if (code == 0)
       return {};
-    problem = begun ? std::strerror(code) : sentence_of(begun.error());
+    problem = begun ? std::strerror(code) : operations::sentence_of(begun.error());
   }
   return problem;
 }

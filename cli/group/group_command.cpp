@@ -45,20 +45,20 @@ void add_reset(CLI::App& group, invocation& chosen) {
 
 int replay_group_letters(const replay_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.name;
-  auto done = run_replay(arguments, to, client, replay_queue_letters);
+  auto done = run_replay(arguments, to, client, application_support::replay_queue_letters);
   if (done && arguments.options.only_checks)
-    done = check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
+    done = operations::check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)
     if (arguments.is_json)
       to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}});
     else
-      to.out << (arguments.options.only_checks ? "would send " : "sent ") << counted(count, "dead letter")
+      to.out << (arguments.options.only_checks ? "would send " : "sent ") << operations::counted(count, "dead letter")
              << " back to " << topic << '\n';
   if (done->orphans > 0)
     return report(to,
-                  "cannot send " + counted(done->orphans, "dead letter")
+                  "cannot send " + operations::counted(done->orphans, "dead letter")
                       + " back: the group no longer reads the partition, or the letter only names a deleted record");
   if (done->refused > 0)
     return exit_failed;
@@ -133,17 +133,17 @@ int show_groups(const group_arguments& arguments, const streams& to, admin_clien
 int delete_groups(const group_arguments& arguments, const streams& to, admin_client& client) {
   int code = exit_done;
   for (auto& group : arguments.groups) {
-    auto discards = [&] { return offset_discards(client, group); };
+    auto discards = [&] { return operations::offset_discards(client, group); };
     if (!arguments.prompt().allows(to, discards, &client))
       return exit_failed;
-    auto deleted = delete_group(client, group, arguments.only_shows);
+    auto deleted = operations::delete_group(client, group, arguments.only_shows);
     if (!deleted)
       code = exit_failed;
     if (arguments.is_json) {
       json line{{"group", group}, {"ok", deleted.has_value()}};
       line.update(arguments.prompt().preview(client, discards));
       if (!deleted)
-        line["message"] = sentence_of(deleted.error());
+        line["message"] = operations::sentence_of(deleted.error());
       to.out << to_line(line);
     } else if (deleted) {
       to.out << (arguments.only_shows ? "would delete group '" : "deleted group '") << printable(group) << "'\n";
@@ -156,17 +156,17 @@ int delete_groups(const group_arguments& arguments, const streams& to, admin_cli
 
 int delete_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.groups.front();
-  auto discards = [&] { return offset_discards(client, group, arguments.topics); };
+  auto discards = [&] { return operations::offset_discards(client, group, arguments.topics); };
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
   auto deleted = client.describe_group(group).and_then([&](const admin_client::group_info& found) {
     if (!found.is_share())
       return delete_committed(client, group, arguments);
-    return arguments.only_shows ? check_without_members(client, group).map([](const auto&) {})
+    return arguments.only_shows ? admin_requests::check_without_members(client, group).map([](const auto&) {})
                                 : client.delete_share_offsets(group, arguments.topics);
   });
   if (deleted && arguments.only_shows)
-    deleted = check_may_change_offsets(client, acl_operation::remove, group, arguments.topics);
+    deleted = operations::check_may_change_offsets(client, security::acl_operation::remove, group, arguments.topics);
   if (!deleted)
     return report(to, deleted.error());
   for (const auto& topic : arguments.topics) {

@@ -124,8 +124,8 @@ std::string to_text(const group_picture& seen) {
   if (seen.failures && seen.failures->lost > 0)
     text += "  lost " + std::to_string(seen.failures->lost);
   if (seen.failures && seen.failures->waiting > 0)
-    text += "\n  " + counted(seen.failures->waiting, "job") + " waiting for a retry, the oldest since "
-            + utc_text(timestamp_ms{seen.failures->waiting_since_ms});
+    text += "\n  " + operations::counted(seen.failures->waiting, "job") + " waiting for a retry, the oldest since "
+            + operations::utc_text(timestamp_ms{seen.failures->waiting_since_ms});
   text += '\n';
   text_table table;
   table.row({"TOPIC", "PARTITION", about.is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});

@@ -15,7 +15,8 @@ namespace troupe::command {
 
 namespace {
 
-void show(const group_arguments& arguments, const streams& to, const offset_reset_plan& plan, const json& preview) {
+void show(const group_arguments& arguments, const streams& to, const operations::offset_reset_plan& plan,
+          const json& preview) {
   text_table table;
   table.row({"GROUP", "TOPIC", "PARTITION", "BEFORE", arguments.only_shows ? "WOULD BE" : "NOW"});
   for (auto& [topic, offsets] : plan.after)
@@ -37,9 +38,9 @@ void show(const group_arguments& arguments, const streams& to, const offset_rese
     to.out << table.str();
 }
 
-int reset_group(const group_arguments& arguments, const offset_reset& request, const streams& to,
+int reset_group(const group_arguments& arguments, const operations::offset_reset& request, const streams& to,
                 admin_client& client) {
-  auto plan = plan_offset_reset(client, request);
+  auto plan = operations::plan_offset_reset(client, request);
   if (!plan)
     return report(to, plan.error());
   if (!plan->exists)
@@ -57,7 +58,7 @@ int reset_group(const group_arguments& arguments, const offset_reset& request, c
 
 result<admin_client::topic_offsets> offsets_in_file(const std::string& path) {
   return security::read_small_file(path == "-" ? "/dev/stdin" : path).and_then([&](const std::string& text) {
-    return parse_offset_lines(text).map_error([&](const error& why) {
+    return operations::parse_offset_lines(text).map_error([&](const error& why) {
       return error{why.code, path + ": " + why.detail};
     });
   });
@@ -67,7 +68,7 @@ result<admin_client::topic_offsets> offsets_in_file(const std::string& path) {
 
 int show_group_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
   auto all = client.describe_group(arguments.groups.front()).and_then([&](const auto& found) {
-    return offsets_of_group(client, found);
+    return operations::offsets_of_group(client, found);
   });
   if (!all)
     return report(to, all.error());
@@ -85,13 +86,16 @@ int reset_offsets(const group_arguments& arguments, const streams& to, admin_cli
       != 1)
     return report_usage(to, {errc::invalid_argument, "--to is required, or instead one of --shift-by, --to-group and "
                                                      "--to-file. Try `troupe group reset-offsets --help`."});
-  offset_reset request{
-      {}, offset_shift{arguments.shift.value_or(0)}, arguments.topics, arguments.only_partitions, arguments.is_queue};
+  operations::offset_reset request{{},
+                                   operations::offset_shift{arguments.shift.value_or(0)},
+                                   arguments.topics,
+                                   arguments.only_partitions,
+                                   arguments.is_queue};
   auto aim = [&](const auto& target) { request.target = target; };
   auto copies_queue = false;
   auto copy = [&](const auto& model) {
     copies_queue = model.is_share();
-    return offsets_of_group(client, model).map(aim);
+    return operations::offsets_of_group(client, model).map(aim);
   };
   auto aimed = arguments.shift            ? result<void>{}
                : !arguments.where.empty() ? read_start(to, arguments.where).map(aim)

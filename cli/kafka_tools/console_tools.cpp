@@ -39,7 +39,7 @@ std::string console_line(const tool_properties& format, partition_id partition, 
 }
 
 read_options console_read_options(const tool_call& call) {
-  const auto from = parse_start(call.text("--offset", call.has("--from-beginning") ? "beginning" : "end"));
+  const auto from = operations::parse_start(call.text("--offset", call.has("--from-beginning") ? "beginning" : "end"));
   const auto isolation = call.text("--isolation-level", "read_uncommitted");
   if (!from || !config::matches_any("read_committed read_uncommitted", isolation))
     throw std::invalid_argument{from ? "--isolation-level is read_committed or read_uncommitted" : from.error().detail};
@@ -85,9 +85,9 @@ result<void> run_console_consumer(const tool_call& call, session& connected, con
   if (auto topic = connected.admin().await_topic(options.topics.front(), true); !topic)
     return fail(std::move(topic));
   std::int64_t printed = 0;
-  auto printed_at_ms = monotonic_ms();
+  auto printed_at_ms = operations::monotonic_ms();
   auto print = [&](const client::record_batch& batch, offset /*end*/) {
-    printed_at_ms = monotonic_ms();
+    printed_at_ms = operations::monotonic_ms();
     for (const auto& record : batch) {
       if (printed == most || !(to.out << console_line(format, batch.partition(), record)).flush())
         return record.offset;
@@ -98,7 +98,7 @@ result<void> run_console_consumer(const tool_call& call, session& connected, con
   const interruption interrupted;
   record_reader reader{connected.admin(), options, print, [&](const std::string& warning) { report(to, warning); }};
   while (reader.has_more() && printed != most && to.out && !interrupted.has_come()
-         && (idle_ms < 0 || monotonic_ms() - printed_at_ms < idle_ms))
+         && (idle_ms < 0 || operations::monotonic_ms() - printed_at_ms < idle_ms))
     reader.poll();
   to.err << "Processed a total of " << printed << " messages\n";
   return reader.close();

@@ -56,14 +56,17 @@ result<void> await_ready_brokers(const tool_call& call, session& connected, cons
   const auto seconds = is_known ? strings::to_number<std::int32_t>(words[2]) : std::nullopt;
   if (!wanted || !seconds)
     throw std::invalid_argument{"only `cub kafka-ready -b SERVERS BROKERS SECONDS` is supported"};
-  for (const auto end_ms = monotonic_ms() + std::int64_t{*seconds} * 1'000;; sleep_ms(ready_poll_ms)) {
-    admin_client admin{connected.admin().access(), {.timeout_ms = std::max(end_ms - monotonic_ms(), ready_poll_ms)}};
+  for (const auto end_ms = operations::monotonic_ms() + std::int64_t{*seconds} * 1'000;;
+       operations::sleep_ms(ready_poll_ms)) {
+    admin_client admin{connected.admin().access(),
+                       {.timeout_ms = std::max(end_ms - operations::monotonic_ms(), ready_poll_ms)}};
     const auto live = admin.live_brokers();
     if (live && live->size() >= *wanted)
       return {};
-    if (monotonic_ms() >= end_ms)
-      return fail(errc::timed_out, "Expected " + words[1] + " brokers but found only "
-                                       + (live ? std::to_string(live->size()) : "0: " + sentence_of(live.error())));
+    if (operations::monotonic_ms() >= end_ms)
+      return fail(errc::timed_out,
+                  "Expected " + words[1] + " brokers but found only "
+                      + (live ? std::to_string(live->size()) : "0: " + operations::sentence_of(live.error())));
   }
 }
 
@@ -196,7 +199,7 @@ int run_kafka_tool(const std::vector<std::string>& words, const streams& to) {
     return report(to, "there is no tool '" + words.front() + "'; `troupe kafka-tool` lists them");
   const auto done = run_tool(*tool, words, to);
   if (!done)
-    to.err << tool->name << ": " << printable(sentence_of(done.error())) << '\n';
+    to.err << tool->name << ": " << printable(operations::sentence_of(done.error())) << '\n';
   return to.out.flush() && done ? exit_done : exit_failed;
 }
 

@@ -74,9 +74,9 @@ result<void> act_on_topic(const tool_call& call, const topic_info& topic, admin_
     return admin.delete_topic(topic.name);
   if (call.has("--alter")) {
     const auto count = static_cast<std::int32_t>(call.number("--partitions", 0));
-    for (const auto& warning : partition_discards(admin, topic.name, count))
+    for (const auto& warning : operations::partition_discards(admin, topic.name, count))
       to.err << "warning: " << printable(warning) << '\n';
-    return add_partitions(admin, topic.name, count, false).and_then(&admin_client::outcome::to_result);
+    return operations::add_partitions(admin, topic.name, count, false).and_then(&admin_client::outcome::to_result);
   }
   to.out << topic.name << '\n';
   return {};
@@ -106,7 +106,7 @@ result<void> run_topics_tool(const tool_call& call, session& connected, const st
         "--config and --replication-factor need --create, and --partitions goes with --create or --alter"};
   auto done = (call.has("--create") ? create_tool_topic : act_on_topics)(call, connected.admin(), to);
   if (!done)
-    to.out << "Error while executing topic command : " << printable(sentence_of(done.error())) << '\n';
+    to.out << "Error while executing topic command : " << printable(operations::sentence_of(done.error())) << '\n';
   return done;
 }
 

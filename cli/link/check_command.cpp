@@ -16,31 +16,31 @@ namespace {
 constexpr std::size_t subjects_shown_max = 5;
 constexpr std::array<std::string_view, 3> finding_severity_names{"error", "warning", "note"};
 
-std::string severity_text(finding_severity severity) {
+std::string severity_text(operations::finding_severity severity) {
   return std::string{finding_severity_names.at(static_cast<std::size_t>(severity))};
 }
 
-std::int64_t count_findings(const link_check& check, finding_severity severity) {
-  return std::ranges::count(check.findings, severity, &link_finding::severity);
+std::int64_t count_findings(const operations::link_check& check, operations::finding_severity severity) {
+  return std::ranges::count(check.findings, severity, &operations::link_finding::severity);
 }
 
-std::size_t count_checked_partitions(const link_check& check) {
+std::size_t count_checked_partitions(const operations::link_check& check) {
   std::size_t sum = 0;
   for (const auto& topic : check.topics)
     sum += topic.info.partitions.size();
   return sum;
 }
 
-json link_check_json(const link_check& check) {
-  auto findings = json_array(check.findings, [](const link_finding& one) {
+json link_check_json(const operations::link_check& check) {
+  auto findings = json_array(check.findings, [](const operations::link_finding& one) {
     return json{{"severity", severity_text(one.severity)},
                 {"kind", one.kind},
                 {"subject", one.subject},
                 {"message", one.message}};
   });
-  return {{"is_ready", count_findings(check, finding_severity::error) == 0},
+  return {{"is_ready", count_findings(check, operations::finding_severity::error) == 0},
           {"source_cluster_id", check.source_cluster_id},
-          {"topics", json_array(check.topics, [](const checked_topic& topic) { return topic.info.name; })},
+          {"topics", json_array(check.topics, [](const operations::checked_topic& topic) { return topic.info.name; })},
           {"partitions", count_checked_partitions(check)},
           {"bytes", check.size_bytes ? json(*check.size_bytes) : json()},
           {"groups", check.groups},
@@ -48,8 +48,8 @@ json link_check_json(const link_check& check) {
 }
 
 /// Findings that differ only in their subject share a line.
-void print_findings(std::ostream& out, const link_check& check) {
-  std::map<std::tuple<finding_severity, std::string, std::string>, std::vector<std::string>> lines;
+void print_findings(std::ostream& out, const operations::link_check& check) {
+  std::map<std::tuple<operations::finding_severity, std::string, std::string>, std::vector<std::string>> lines;
   for (const auto& one : check.findings)
     lines[{one.severity, one.kind, one.message}].push_back(one.subject);
   for (const auto& [key, subjects] : lines) {
@@ -57,21 +57,22 @@ void print_findings(std::ostream& out, const link_check& check) {
     for (std::size_t i = 0; i < std::min(subjects.size(), subjects_shown_max); ++i)
       named += (i == 0 ? "" : ", ") + subjects[i];
     if (subjects.size() > subjects_shown_max)
-      named += " and " + with_commas(subjects.size() - subjects_shown_max) + " more";
+      named += " and " + operations::with_commas(subjects.size() - subjects_shown_max) + " more";
     out << severity_text(std::get<0>(key)) << ": " << printable(named + (named.empty() ? "" : ": ") + std::get<2>(key))
         << '\n';
   }
 }
 
-void print_link_check(std::ostream& out, const link_check& check) {
+void print_link_check(std::ostream& out, const operations::link_check& check) {
   if (!check.source_cluster_id.empty())
-    out << "The link selects " << counted(check.topics.size(), "topic") << " ("
-        << counted(count_checked_partitions(check), "partition")
-        << (check.size_bytes ? ", " + bytes_for_people(static_cast<double>(*check.size_bytes)) : "") << ") and "
-        << counted(check.groups, "group") << " of cluster " << printable(check.source_cluster_id) << ".\n";
+    out << "The link selects " << operations::counted(check.topics.size(), "topic") << " ("
+        << operations::counted(count_checked_partitions(check), "partition")
+        << (check.size_bytes ? ", " + operations::bytes_for_people(static_cast<double>(*check.size_bytes)) : "")
+        << ") and " << operations::counted(check.groups, "group") << " of cluster "
+        << printable(check.source_cluster_id) << ".\n";
   print_findings(out, check);
-  out << counted(count_findings(check, finding_severity::error), "error") << ", "
-      << counted(count_findings(check, finding_severity::warning), "warning") << ".\n";
+  out << operations::counted(count_findings(check, operations::finding_severity::error), "error") << ", "
+      << operations::counted(count_findings(check, operations::finding_severity::warning), "warning") << ".\n";
 }
 
 int check_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
@@ -81,8 +82,8 @@ int check_link(const link_arguments& arguments, const streams& to, admin_client&
   if (!source)
     return report_usage(to, source.error());
   std::optional<progress> shown{std::in_place, to.err, arguments.shows_progress};
-  link_check check{(*source)->admin(), admin, std::move(settings), &*shown};
-  auto done = run_link_checks(check);
+  operations::link_check check{(*source)->admin(), admin, std::move(settings), &*shown};
+  auto done = operations::run_link_checks(check);
   shown.reset();
   if (!done)
     return report(to, done.error());
@@ -92,7 +93,7 @@ int check_link(const link_arguments& arguments, const streams& to, admin_client&
     to.out << to_line(link_check_json(check));
   else
     print_link_check(to.out, check);
-  return count_findings(check, finding_severity::error) == 0 ? exit_done : exit_failed;
+  return count_findings(check, operations::finding_severity::error) == 0 ? exit_done : exit_failed;
 }
 
 } // namespace

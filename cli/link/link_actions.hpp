@@ -21,7 +21,7 @@ struct link_arguments {
   bool deletes_mirrors = false;
   bool shows_progress = false;
 
-  link_selection link() const { return {name, topics}; }
+  operations::link_selection link() const { return {name, topics}; }
   /// The given settings on top of `base`, or of the defaults.
   wire::link_settings_fields settings(wire::link_settings_fields base = {.topics = {".*"}, .groups = {".*"}}) const;
 };

@@ -20,21 +20,21 @@ using export_stream = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 constexpr std::int32_t export_fetch_bytes = 1 << 20;
 
 /// It may begin before the loss, and there has only the records of the transactions that the loss cuts.
-struct exported_range : links::loss {
+struct exported_range : mirror::loss {
   offset cut{0};
-  std::vector<transactional_batch> before_cut{};
+  std::vector<operations::transactional_batch> before_cut{};
 
   bool includes(offset at) const {
-    const auto batch = std::ranges::upper_bound(before_cut, at, {}, &transactional_batch::until);
+    const auto batch = std::ranges::upper_bound(before_cut, at, {}, &operations::transactional_batch::until);
     return at >= cut || (batch != before_cut.end() && batch->from <= at);
   }
 };
 
-result<exported_range> with_whole_transactions(admin_client& admin, const links::loss& loss) {
+result<exported_range> with_whole_transactions(admin_client& admin, const mirror::loss& loss) {
   const auto batches = admin.describe_topic(loss.topic).and_then([&](const auto& topic) {
-    cluster_log_reader log{admin, single_partition(topic, static_cast<std::size_t>(loss.partition)),
-                           export_fetch_bytes};
-    return batches_before_cut(log, offset{loss.from});
+    operations::cluster_log_reader log{
+        admin, operations::single_partition(topic, static_cast<std::size_t>(loss.partition)), export_fetch_bytes};
+    return operations::batches_before_cut(log, offset{loss.from});
   });
   return batches.map([&](const auto& found) {
     exported_range range{loss, offset{loss.from}, found};
@@ -74,8 +74,8 @@ result<void> export_range(admin_client& admin, const exported_range& range, std:
   record_reader reader{admin,
                        {.topics = {range.topic},
                         .partitions = {range.partition},
-                        .from = {start_point::kind::at_offset, range.from},
-                        .until = {{start_point::kind::at_offset, range.until}},
+                        .from = {admin_requests::start_point::kind::at_offset, range.from},
+                        .until = {{admin_requests::start_point::kind::at_offset, range.until}},
                         .is_read_committed = !file.is_undecided},
                        write};
   while (written && reader.has_more())
@@ -103,7 +103,7 @@ result<void> export_ranges(admin_client& admin, const std::vector<exported_range
 
 } // namespace
 
-result<std::vector<exported_file>> export_losses(admin_client& admin, const std::vector<links::loss>& losses,
+result<std::vector<exported_file>> export_losses(admin_client& admin, const std::vector<mirror::loss>& losses,
                                                  const std::string& directory) {
   std::map<std::string, admin_client::partition_offsets> stable;
   std::map<std::pair<std::string, bool>, std::vector<exported_range>> by_file;

@@ -18,7 +18,7 @@ struct exported_file {
 /// Writes DIRECTORY/TOPIC.jsonl as `troupe consume --json` would, without aborted records, and syncs it. It has
 /// whole transactions, so it may begin before a loss. Undecided records go to TOPIC.undecided.json. Never replaces a
 /// file.
-result<std::vector<exported_file>> export_losses(admin_client& admin, const std::vector<links::loss>& losses,
+result<std::vector<exported_file>> export_losses(admin_client& admin, const std::vector<mirror::loss>& losses,
                                                  const std::string& directory);
 
 } // namespace troupe::command

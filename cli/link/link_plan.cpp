@@ -41,23 +41,25 @@ step link_step(admin_client& admin, const std::string& name, const wire::link_se
       what.details.push_back(existing ? topology::transition(key, before[i].second, value) : key + ": " + value);
   what.discards_data = existing && existing->keeps_deleted && !wanted.keeps_deleted;
   auto action = existing ? metadata::link_action::alter : metadata::link_action::create;
-  return {std::move(what),
-          [&admin, action, name, wanted] { return alter_link(admin, action, {.name = name, .settings = wanted}); }};
-}
-
-/// Never with its mirrors: that takes `troupe link delete --delete-mirrors`.
-step link_removal(admin_client& admin, const links::link_status& status) {
-  topology::change what{topology::change_action::remove, "link", status.link.name};
-  if (auto mirrors = std::ranges::count_if(status.topics, &links::topic_status::is_mirror); mirrors > 0)
-    what.details.push_back("fails while it has " + counted(mirrors, "mirror") + ": promote or delete them first");
-  if (auto advice = links::pruning_advice(status); !advice.empty())
-    what.details.push_back(std::move(advice));
-  return {std::move(what), [&admin, name = status.link.name] {
-            return alter_link(admin, metadata::link_action::remove, {.name = name});
+  return {std::move(what), [&admin, action, name, wanted] {
+            return admin_requests::alter_link(admin, action, {.name = name, .settings = wanted});
           }};
 }
 
-result<void> spare_copied_acls(admin_client& admin, const links::overview& all, std::vector<step>& steps) {
+/// Never with its mirrors: that takes `troupe link delete --delete-mirrors`.
+step link_removal(admin_client& admin, const mirror::link_status& status) {
+  topology::change what{topology::change_action::remove, "link", status.link.name};
+  if (auto mirrors = std::ranges::count_if(status.topics, &mirror::topic_status::is_mirror); mirrors > 0)
+    what.details.push_back("fails while it has " + operations::counted(mirrors, "mirror")
+                           + ": promote or delete them first");
+  if (auto advice = mirror::pruning_advice(status); !advice.empty())
+    what.details.push_back(std::move(advice));
+  return {std::move(what), [&admin, name = status.link.name] {
+            return admin_requests::alter_link(admin, metadata::link_action::remove, {.name = name});
+          }};
+}
+
+result<void> spare_copied_acls(admin_client& admin, const mirror::overview& all, std::vector<step>& steps) {
   auto removes_acl = [](const step& one) {
     return one.change.kind == "acl" && one.change.action == topology::change_action::remove;
   };
@@ -81,10 +83,10 @@ result<bool> is_left_to_link(admin_client& admin, const std::string& link, const
   const link_arguments arguments{.name = link, .give_up_ms = admin.options().timeout_ms};
   link_watch watch{admin, arguments, std::cerr};
   auto is_listed = false;
-  auto is_known = [&](const links::link_status& now) {
-    auto found = std::ranges::find(now.topics, topic, &links::topic_status::name);
+  auto is_known = [&](const mirror::link_status& now) {
+    auto found = std::ranges::find(now.topics, topic, &mirror::topic_status::name);
     is_listed = found != now.topics.end();
-    return is_listed ? found->state != links::topic_state::waiting
+    return is_listed ? found->state != mirror::topic_state::waiting
                      : now.link.is_promoted || (now.has_complete_round() && !now.link.is_paused);
   };
   if (auto seen = watch.await(is_known); !seen)
@@ -98,7 +100,7 @@ result<bool> is_left_to_link(admin_client& admin, const std::string& link, const
 
 result<void> plan_links(admin_client& admin, const config::topology& file, bool prune, topology::cluster_state& actual,
                         std::vector<step>& steps) {
-  auto all = describe_links(admin);
+  auto all = admin_requests::describe_links(admin);
   if (!all) {
     auto is_harmless = all.error() == errc::unsupported_version || (all.error() == errc::permission_denied && !prune);
     return is_harmless && file.links.empty() ? result<void>{} : fail(std::move(all));
@@ -117,7 +119,7 @@ result<void> plan_links(admin_client& admin, const config::topology& file, bool 
   }
   for (const auto& link : all->links)
     if (!file.links.empty() && !file.links.contains(link.name))
-      own.push_back(link_removal(admin, links::status_of(*all, link)));
+      own.push_back(link_removal(admin, mirror::status_of(*all, link)));
   steps.insert(steps.end(), own.begin(), own.end());
   return spare_copied_acls(admin, *all, steps);
 }

@@ -11,7 +11,7 @@ namespace troupe::command {
 
 namespace {
 
-std::string group_changes_text(const group_changes& changes) {
+std::string group_changes_text(const operations::group_changes& changes) {
   text_table table;
   table.row({"GROUP", "TOPIC", "PARTITION", "OFFSET", "BECOMES"});
   for (const auto& one : changes.offsets)
@@ -23,7 +23,7 @@ std::string group_changes_text(const group_changes& changes) {
   return text;
 }
 
-std::string loss_plan_text(const links::loss_plan& plan) {
+std::string loss_plan_text(const mirror::loss_plan& plan) {
   text_table table;
   table.row({"TOPIC", "PARTITION", "OFFSETS", "COUNT", "EFFECT", "REASON"});
   for (const auto& loss : plan.losses) {
@@ -32,11 +32,11 @@ std::string loss_plan_text(const links::loss_plan& plan) {
       continue;
     table.row({loss.topic, std::to_string(loss.partition),
                std::to_string(loss.from) + " to " + (is_known ? std::to_string(loss.until - 1) : "unknown"),
-               is_known ? with_commas(static_cast<std::uint64_t>(loss.until - loss.from)) : "unknown",
+               is_known ? operations::with_commas(static_cast<std::uint64_t>(loss.until - loss.from)) : "unknown",
                loss.is_discarded ? "discarded" : "missing", loss.reason});
   }
   auto text = plan.losses.empty() ? std::string{} : table.str();
-  if (std::ranges::any_of(plan.losses, [](const links::loss& one) { return one.is_discarded && one.from > 0; }))
+  if (std::ranges::any_of(plan.losses, [](const mirror::loss& one) { return one.is_discarded && one.from > 0; }))
     text += "A transaction that ends at a discarded offset gets the source's outcome, also for its earlier records.\n";
   for (const auto& warning : plan.warnings)
     text += printable(warning) + ".\n";
@@ -51,13 +51,14 @@ std::string loss_plan_text(const links::loss_plan& plan) {
   return text;
 }
 
-json link_change_json(admin_client& admin, const link_change& change, const std::vector<exported_file>& exported) {
+json link_change_json(admin_client& admin, const operations::link_change& change,
+                      const std::vector<exported_file>& exported) {
   const auto& plan = change.losses;
   auto files = json_array(exported, [](const exported_file& file) {
     return json{
         {"topic", file.topic}, {"path", file.path}, {"records", file.records}, {"is_undecided", file.is_undecided}};
   });
-  auto offsets = json_array(change.groups.offsets, [](const changed_offset& one) {
+  auto offsets = json_array(change.groups.offsets, [](const operations::changed_offset& one) {
     return json{{"group", one.group},
                 {"topic", one.topic},
                 {"partition", one.partition.value()},
@@ -66,13 +67,14 @@ json link_change_json(admin_client& admin, const link_change& change, const std:
   });
   auto warnings = plan.warnings;
   std::ranges::copy(change.groups.warnings, std::back_inserter(warnings));
-  return {{"topics", plan.topics},    {"copied_again", plan.copied_again}, {"losses", losses_json(plan)},
+  return {{"topics", plan.topics},    {"copied_again", plan.copied_again}, {"losses", operations::losses_json(plan)},
           {"group_offsets", offsets}, {"not_copied", plan.not_copied},     {"warnings", warnings},
           {"exported", files},        {"cluster_id", cluster_id_of(admin)}};
 }
 
 /// The subcommand's name, and its last line.
-std::pair<std::string, std::string> link_change_words(const link_arguments& arguments, const link_change& change) {
+std::pair<std::string, std::string> link_change_words(const link_arguments& arguments,
+                                                      const operations::link_change& change) {
   const auto count = change.losses.topics.size();
   const auto link = "link '" + arguments.name + "'";
   switch (change.action) {
@@ -81,22 +83,22 @@ std::pair<std::string, std::string> link_change_words(const link_arguments& argu
             change.effect.empty() ? "none of the topics is a mirror" : "failed over " + link_subject(arguments, count)};
   case metadata::link_action::repair:
     return {"repair", count == 0 ? "no mirror has a failure that can be repaired"
-                                 : "repaired " + counted(count, "topic") + " of " + link};
+                                 : "repaired " + operations::counted(count, "topic") + " of " + link};
   case metadata::link_action::restart:
-    return {"failback", "now mirroring " + counted(count, "topic") + " through " + link};
+    return {"failback", "now mirroring " + operations::counted(count, "topic") + " through " + link};
   default:
-    return {"delete", "deleted " + link + (count == 0 ? "" : " and " + counted(count, "mirror"))};
+    return {"delete", "deleted " + link + (count == 0 ? "" : " and " + operations::counted(count, "mirror"))};
   }
 }
 
 /// Shows the losses, asks, and saves the records.
 result<std::vector<exported_file>> accept_link_change(const link_arguments& arguments, const streams& to,
-                                                      admin_client& admin, const link_change& change) {
+                                                      admin_client& admin, const operations::link_change& change) {
   auto& text = arguments.is_json ? to.err : to.out;
   text << loss_plan_text(change.losses) << group_changes_text(change.groups) << change.remark
        << (change.remark.empty() ? "" : "\n");
   if (change.action != metadata::link_action::remove && arguments.export_directory.empty()
-      && std::ranges::any_of(change.losses.losses, &links::loss::is_discarded))
+      && std::ranges::any_of(change.losses.losses, &mirror::loss::is_discarded))
     text << "To save the discarded records first, add --export DIR.\n";
   text.flush();
   if (change.verdict && !arguments.only_shows && !arguments.is_confirmed
@@ -107,20 +109,20 @@ result<std::vector<exported_file>> accept_link_change(const link_arguments& argu
     return {};
   auto files = export_losses(admin, change.losses.losses, arguments.export_directory);
   for (const auto& file : files.value_or(std::vector<exported_file>{}))
-    text << "saved " << counted(file.records, "record") << " to " << printable(file.path)
+    text << "saved " << operations::counted(file.records, "record") << " to " << printable(file.path)
          << (file.is_undecided ? "; they follow an open transaction, so check them before you replay them\n" : "\n");
   return files;
 }
 
 int run_link_change(const link_arguments& arguments, const streams& to, admin_client& admin,
-                    const result<link_change>& change) {
+                    const result<operations::link_change>& change) {
   if (!change)
     return report(to, change.error());
   const std::vector<exported_file> none;
   auto files = change->effect.empty() ? none : accept_link_change(arguments, to, admin, *change);
   auto done = files.and_then([&](const auto&) {
     return arguments.only_shows ? change->verdict
-                                : apply_link_change(admin, *change, link_watch{admin, arguments, to.err});
+                                : operations::apply_link_change(admin, *change, link_watch{admin, arguments, to.err});
   });
   auto [name, text] = link_change_words(arguments, *change);
   text = arguments.only_shows ? "Nothing was changed." : text;
@@ -132,24 +134,24 @@ int run_link_change(const link_arguments& arguments, const streams& to, admin_cl
 } // namespace
 
 int fail_over_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto plan = [&](const auto& status) { return plan_link_failover(admin, arguments.link(), status); };
-  return run_link_change(arguments, to, admin, read_link(admin, arguments.link()).map(plan));
+  auto plan = [&](const auto& status) { return operations::plan_link_failover(admin, arguments.link(), status); };
+  return run_link_change(arguments, to, admin, operations::read_link(admin, arguments.link()).map(plan));
 }
 
 int repair_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto change =
-      plan_link_restart(admin, arguments.link(), metadata::link_action::repair, link_watch{admin, arguments, to.err});
+  auto change = operations::plan_link_restart(admin, arguments.link(), metadata::link_action::repair,
+                                              link_watch{admin, arguments, to.err});
   return run_link_change(arguments, to, admin, change);
 }
 
 int fail_back_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto change =
-      plan_link_restart(admin, arguments.link(), metadata::link_action::restart, link_watch{admin, arguments, to.err});
+  auto change = operations::plan_link_restart(admin, arguments.link(), metadata::link_action::restart,
+                                              link_watch{admin, arguments, to.err});
   return run_link_change(arguments, to, admin, change);
 }
 
 int delete_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto change = plan_link_deletion(admin, arguments.link(), arguments.deletes_mirrors);
+  auto change = operations::plan_link_deletion(admin, arguments.link(), arguments.deletes_mirrors);
   if (change && !change->remark.empty())
     report(to, "warning: " + std::exchange(change->remark, {}));
   return run_link_change(arguments, to, admin, change);

@@ -7,7 +7,7 @@
 
 namespace troupe::command {
 
-void report_link_problems(const streams& to, const std::vector<links::problem>& problems) {
+void report_link_problems(const streams& to, const std::vector<mirror::problem>& problems) {
   constexpr std::size_t repeats_max = 10;
   std::map<std::string, std::size_t> counts;
   for (const auto& problem : problems)
@@ -15,11 +15,12 @@ void report_link_problems(const streams& to, const std::vector<links::problem>& 
       report(to, problem.text());
   for (const auto& [message, count] : counts)
     if (count > repeats_max)
-      report(to, counted(count - repeats_max, "more topic") + ": " + message);
+      report(to, operations::counted(count - repeats_max, "more topic") + ": " + message);
 }
 
 std::string link_subject(const link_arguments& arguments, std::size_t topics) {
-  return (arguments.topics.empty() ? "" : counted(topics, "topic") + " of ") + "link '" + arguments.name + "'";
+  return (arguments.topics.empty() ? "" : operations::counted(topics, "topic") + " of ") + "link '" + arguments.name
+         + "'";
 }
 
 void print_link_result(const link_arguments& arguments, const streams& to, std::string_view action, bool is_done,

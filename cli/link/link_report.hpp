@@ -7,7 +7,7 @@
 namespace troupe::command {
 
 /// One line each on standard error; a message that many topics share is counted after the first few.
-void report_link_problems(const streams& to, const std::vector<links::problem>& problems);
+void report_link_problems(const streams& to, const std::vector<mirror::problem>& problems);
 
 /// "link 'old'", or "2 topics of link 'old'" with --topics.
 std::string link_subject(const link_arguments& arguments, std::size_t topics);

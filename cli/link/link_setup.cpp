@@ -7,8 +7,8 @@ namespace troupe::command {
 namespace {
 
 int pause_or_resume(const link_arguments& arguments, const streams& to, admin_client& admin, bool is_paused) {
-  auto topics = read_link(admin, arguments.link()).and_then([&](const auto& status) {
-    return set_link_paused(admin, arguments.link(), status, is_paused, arguments.only_shows);
+  auto topics = operations::read_link(admin, arguments.link()).and_then([&](const auto& status) {
+    return operations::set_link_paused(admin, arguments.link(), status, is_paused, arguments.only_shows);
   });
   if (!topics)
     return report(to, topics.error());
@@ -23,14 +23,14 @@ int pause_or_resume(const link_arguments& arguments, const streams& to, admin_cl
 } // namespace
 
 int create_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto done =
-      alter_link(admin, metadata::link_action::create,
-                 {.name = arguments.name, .settings = arguments.settings(), .validate_only = arguments.only_shows});
+  auto done = admin_requests::alter_link(
+      admin, metadata::link_action::create,
+      {.name = arguments.name, .settings = arguments.settings(), .validate_only = arguments.only_shows});
   if (!done)
     return report(to, done.error());
   print_link_result(arguments, to, "create", !arguments.only_shows,
                     (arguments.only_shows ? "would create " : "created ") + link_subject(arguments, 0));
-  const auto first = arguments.only_shows ? links::link_status{} : first_round_of(admin, arguments.link());
+  const auto first = arguments.only_shows ? mirror::link_status{} : operations::first_round_of(admin, arguments.link());
   report_link_problems(to, first.problems);
   for (const auto& note : first.notes)
     report(to, "note: " + note);
@@ -41,12 +41,12 @@ int reconfigure_link(const link_arguments& arguments, const streams& to, admin_c
   if (arguments.edits.empty())
     return report_usage(to, {errc::invalid_argument, "nothing to change: see `troupe link alter --help`"});
   auto is_promoted = false;
-  auto done = read_link(admin, arguments.link()).and_then([&](const links::link_status& status) {
+  auto done = operations::read_link(admin, arguments.link()).and_then([&](const mirror::link_status& status) {
     is_promoted = status.link.is_promoted;
-    return alter_link(admin, metadata::link_action::alter,
-                      {.name = arguments.name,
-                       .settings = arguments.settings(status.link.settings),
-                       .validate_only = arguments.only_shows});
+    return admin_requests::alter_link(admin, metadata::link_action::alter,
+                                      {.name = arguments.name,
+                                       .settings = arguments.settings(status.link.settings),
+                                       .validate_only = arguments.only_shows});
   });
   if (!done)
     return report(to, done.error());

@@ -12,15 +12,15 @@ namespace troupe::command {
 
 namespace {
 
-std::string link_lag_text(const links::copy_progress& progress) {
-  return progress.lag ? with_commas(static_cast<std::uint64_t>(*progress.lag)) : "unknown";
+std::string link_lag_text(const mirror::copy_progress& progress) {
+  return progress.lag ? operations::with_commas(static_cast<std::uint64_t>(*progress.lag)) : "unknown";
 }
 
 std::string link_rate_text(std::int64_t bytes_per_second) {
-  return bytes_for_people(static_cast<double>(bytes_per_second)) + "/s";
+  return operations::bytes_for_people(static_cast<double>(bytes_per_second)) + "/s";
 }
 
-std::string link_time_left_text(const links::copy_progress& progress) {
+std::string link_time_left_text(const mirror::copy_progress& progress) {
   if (!progress.seconds_left)
     return "unknown";
   auto seconds = *progress.seconds_left;
@@ -29,7 +29,7 @@ std::string link_time_left_text(const links::copy_progress& progress) {
   return seconds < 7'200 ? std::to_string((seconds + 30) / 60) + 'm' : std::to_string((seconds + 1'800) / 3'600) + 'h';
 }
 
-std::string link_progress_text(const links::copy_progress& progress) {
+std::string link_progress_text(const mirror::copy_progress& progress) {
   return "lag " + link_lag_text(progress) + ", " + link_rate_text(progress.bytes_per_second) + ", time left "
          + link_time_left_text(progress);
 }
@@ -39,7 +39,7 @@ std::string link_selection_text(const std::vector<std::string>& included, const 
          + (excluded.empty() ? "" : " except " + CLI::detail::join(excluded, ", "));
 }
 
-std::string link_heading_text(const links::link_status& status) {
+std::string link_heading_text(const mirror::link_status& status) {
   const auto& link = status.link;
   const auto& settings = link.settings;
   text_table table;
@@ -63,7 +63,7 @@ std::string link_heading_text(const links::link_status& status) {
   return table.str();
 }
 
-std::string link_status_text(const links::link_status& status) {
+std::string link_status_text(const mirror::link_status& status) {
   text_table topics;
   topics.row({"TOPIC", "STATE", "PARTITIONS", "LAG", "RATE", "TIME LEFT"});
   for (const auto& topic : status.topics) {
@@ -80,8 +80,8 @@ std::string link_status_text(const links::link_status& status) {
     auto is_current = status.has_complete_round() && group.report.stale_ms == 0;
     groups.row(
         {group.report.name,
-         is_current || group.state != links::group_state::synced ? std::string{name_of(group.state)} : "unconfirmed",
-         std::to_string(group.report.partitions), with_commas(static_cast<std::uint64_t>(group.report.lag)),
+         is_current || group.state != mirror::group_state::synced ? std::string{name_of(group.state)} : "unconfirmed",
+         std::to_string(group.report.partitions), operations::with_commas(static_cast<std::uint64_t>(group.report.lag)),
          is_current && group.can_move() ? "yes" : "no"});
   }
   text_table notes;
@@ -91,10 +91,10 @@ std::string link_status_text(const links::link_status& status) {
          + (status.groups.empty() ? "" : '\n' + groups.str()) + (notes.empty() ? "" : '\n' + notes.str());
 }
 
-std::vector<links::problem> link_group_obstacles(const links::link_status& status, const link_arguments& arguments) {
-  std::vector<links::problem> found;
+std::vector<mirror::problem> link_group_obstacles(const mirror::link_status& status, const link_arguments& arguments) {
+  std::vector<mirror::problem> found;
   for (const auto& group : arguments.groups)
-    if (auto obstacle = links::group_obstacle(status, group))
+    if (auto obstacle = mirror::group_obstacle(status, group))
       found.push_back(std::move(*obstacle));
   return found;
 }
@@ -104,18 +104,18 @@ std::vector<links::problem> link_group_obstacles(const links::link_status& statu
 result<void> await_link_status(link_watch& watch, const link_arguments& arguments) {
   result<void> outcome;
   auto refuse_paused = [&](const std::string& what) {
-    outcome = fail(errc::invalid_request, what + " is paused; run " + links::command_text("resume", watch.status()));
+    outcome = fail(errc::invalid_request, what + " is paused; run " + mirror::command_text("resume", watch.status()));
     return true;
   };
-  auto is_decided = [&](const links::link_status& now) {
-    auto is_paused = [](const links::topic_status& topic) {
-      return topic.state == links::topic_state::paused && !topic.progress.is_caught_up;
+  auto is_decided = [&](const mirror::link_status& now) {
+    auto is_paused = [](const mirror::topic_status& topic) {
+      return topic.state == mirror::topic_state::paused && !topic.progress.is_caught_up;
     };
     if (now.link.is_paused)
       return refuse_paused("the link");
     auto obstacles = link_group_obstacles(now, arguments);
     if (!arguments.waits || (arguments.groups.empty() ? now.progress.is_caught_up : obstacles.empty())
-        || std::ranges::any_of(arguments.groups.empty() ? now.problems : obstacles, &links::problem::has_failed))
+        || std::ranges::any_of(arguments.groups.empty() ? now.problems : obstacles, &mirror::problem::has_failed))
       return true;
     if (auto paused = std::ranges::find_if(now.topics, is_paused); paused != now.topics.end() && obstacles.empty())
       return refuse_paused(paused->name);
@@ -134,15 +134,15 @@ result<void> await_link_status(link_watch& watch, const link_arguments& argument
 } // namespace
 
 int list_links(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto all = describe_links(admin);
+  auto all = admin_requests::describe_links(admin);
   if (!all)
     return report(to, all.error());
   text_table table;
   table.row({"LINK", "STATE", "SOURCE", "TOPICS", "LAG", "RATE", "PROBLEMS"});
   for (const auto& link : all->links) {
-    auto status = links::status_of(*all, link);
+    auto status = mirror::status_of(*all, link);
     if (arguments.is_json)
-      to.out << to_line(links::summary_json(status));
+      to.out << to_line(mirror::summary_json(status));
     table.row({link.name, std::string{status.state()}, link.settings.source, std::to_string(status.topics.size()),
                link_lag_text(status.progress), link_rate_text(status.progress.bytes_per_second),
                std::to_string(status.problems.size())});
@@ -153,7 +153,7 @@ int list_links(const link_arguments& arguments, const streams& to, admin_client&
 }
 
 int show_link_status(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  links::link_status status;
+  mirror::link_status status;
   result<void> waited;
   {
     link_watch watch{admin, arguments, to.err};
@@ -163,13 +163,13 @@ int show_link_status(const link_arguments& arguments, const streams& to, admin_c
       waited = await_link_status(watch, arguments);
     status = watch.status();
   }
-  if (auto selected = check_link_selection(status, arguments.topics); !selected)
+  if (auto selected = operations::check_link_selection(status, arguments.topics); !selected)
     return report(to, selected.error());
   auto obstacles = link_group_obstacles(status, arguments);
   auto has_failed = arguments.groups.empty() ? status.has_failed() : !obstacles.empty();
   std::ranges::move(obstacles, std::back_inserter(status.problems));
   if (arguments.is_json) {
-    to.out << to_line(links::status_json(status));
+    to.out << to_line(mirror::status_json(status));
   } else {
     to.out << link_status_text(status);
     report_link_problems(to, status.problems);

@@ -5,8 +5,8 @@
 namespace troupe::command {
 
 link_watch::link_watch(admin_client& admin, const link_arguments& arguments, std::ostream& err)
-    : link_poller(admin, arguments.link(), arguments.give_up_ms,
-                  [this](const std::string& awaited) { shown_.show([&] { return printable(awaited); }); }),
+    : operations::link_poller(admin, arguments.link(), arguments.give_up_ms,
+                              [this](const std::string& awaited) { shown_.show([&] { return printable(awaited); }); }),
       shown_(err, arguments.shows_progress) {}
 
 } // namespace troupe::command

@@ -7,7 +7,7 @@
 
 namespace troupe::command {
 
-class link_watch : public link_poller {
+class link_watch : public operations::link_poller {
 public:
   /// The time to give up counts from now.
   link_watch(admin_client& admin, const link_arguments& arguments, std::ostream& err);

@@ -20,19 +20,21 @@ struct link_verify_arguments : link_arguments {
   bool is_sampled = false;
 };
 
-bool is_verified(const structure_comparison& found) { return found.differences.empty() && found.errors.empty(); }
+bool is_verified(const operations::structure_comparison& found) {
+  return found.differences.empty() && found.errors.empty();
+}
 
-json comparison_json(const structure_comparison& found, bool is_sampled) {
+json comparison_json(const operations::structure_comparison& found, bool is_sampled) {
   auto unless_empty = [](const std::string& text) { return text.empty() ? json() : json(text); };
   auto unless_negative = [](std::int64_t number) { return number < 0 ? json() : json(number); };
-  auto topics = json_array(found.topics, [](const topic_pair& pair) {
+  auto topics = json_array(found.topics, [](const operations::topic_pair& pair) {
     return json{{"name", pair.name()},
                 {"partitions", pair.shared_partitions()},
                 {"records", pair.records},
                 {"compacted", pair.compacted},
                 {"lag", pair.lag}};
   });
-  auto differences = json_array(found.differences, [&](const link_difference& one) {
+  auto differences = json_array(found.differences, [&](const operations::link_difference& one) {
     return json{{"kind", one.kind},
                 {"topic", one.topic},
                 {"partition", unless_negative(one.partition)},
@@ -45,19 +47,19 @@ json comparison_json(const structure_comparison& found, bool is_sampled) {
       {"groups", found.groups},  {"differences", differences},     {"errors", found.errors},   {"notes", found.notes}};
 }
 
-std::string difference_text(const link_difference& one) {
+std::string difference_text(const operations::link_difference& one) {
   return (one.group.empty() ? "" : "group " + one.group + ", ") + one.topic
          + (one.partition < 0 ? "" : "-" + std::to_string(one.partition))
          + (one.at == no_offset ? "" : ", offset " + std::to_string(one.at.value())) + ": " + one.message;
 }
 
-void print_comparison(const streams& to, const structure_comparison& found, bool is_sampled) {
+void print_comparison(const streams& to, const operations::structure_comparison& found, bool is_sampled) {
   text_table table;
   table.row({"TOPIC", "PARTITIONS", "EQUAL RECORDS", "COMPACTED ON ONE SIDE", "LAG"});
-  auto number = [](std::int64_t count) { return with_commas(static_cast<std::uint64_t>(count)); };
+  auto number = [](std::int64_t count) { return operations::with_commas(static_cast<std::uint64_t>(count)); };
   for (const auto& pair : found.topics)
-    table.row({pair.name(), with_commas(pair.shared_partitions()), number(pair.records), number(pair.compacted),
-               number(pair.lag)});
+    table.row({pair.name(), operations::with_commas(pair.shared_partitions()), number(pair.records),
+               number(pair.compacted), number(pair.lag)});
   if (!found.topics.empty())
     to.out << table.str();
   for (const auto& note : found.notes)
@@ -67,10 +69,10 @@ void print_comparison(const streams& to, const structure_comparison& found, bool
   for (std::size_t i = 0; i < std::min(messages.size(), differences_shown_max); ++i)
     report(to, printable(messages[i]));
   if (messages.size() > differences_shown_max)
-    report(to, with_commas(messages.size() - differences_shown_max) + " more; --json lists all");
+    report(to, operations::with_commas(messages.size() - differences_shown_max) + " more; --json lists all");
   if (is_verified(found))
-    to.out << "No difference in " << counted(found.topics.size(), "topic") << " and " << counted(found.groups, "group")
-           << (is_sampled ? ", in a sample of the records.\n" : ".\n");
+    to.out << "No difference in " << operations::counted(found.topics.size(), "topic") << " and "
+           << operations::counted(found.groups, "group") << (is_sampled ? ", in a sample of the records.\n" : ".\n");
 }
 
 result<std::unique_ptr<session>> connect_to_source_of(const wire::described_link& link,
@@ -79,7 +81,7 @@ result<std::unique_ptr<session>> connect_to_source_of(const wire::described_link
                             arguments.source_config);
   if (!source)
     return source;
-  auto cluster = (*source)->admin().describe_cluster().map_error(at_the_source);
+  auto cluster = (*source)->admin().describe_cluster().map_error(operations::at_the_source);
   if (!cluster)
     return fail(std::move(cluster));
   if (cluster->id != link.source_cluster_id)
@@ -89,7 +91,7 @@ result<std::unique_ptr<session>> connect_to_source_of(const wire::described_link
 }
 
 /// A failed mirror can look like one that lags.
-void add_link_failures(const links::link_status& status, structure_comparison& into) {
+void add_link_failures(const mirror::link_status& status, operations::structure_comparison& into) {
   for (const auto& one : status.problems)
     if (one.has_failed && !one.topic.empty())
       into.differences.push_back({"failure", one.topic, one.message + (one.advice.empty() ? "" : "; " + one.advice),
@@ -97,7 +99,7 @@ void add_link_failures(const links::link_status& status, structure_comparison& i
 }
 
 int verify_link(const link_verify_arguments& arguments, const streams& to, admin_client& admin) {
-  auto status = read_link(admin, arguments.link());
+  auto status = operations::read_link(admin, arguments.link());
   if (!status)
     return report(to, status.error());
   // The cluster must not choose which local file is read and sent to the source's address.
@@ -108,17 +110,17 @@ int verify_link(const link_verify_arguments& arguments, const streams& to, admin
   auto source = connect_to_source_of(status->link, arguments);
   if (!source)
     return report(to, source.error());
-  const verified_link link{(*source)->admin(), admin, arguments.name, arguments.topics};
-  auto found = compare_structure(link);
+  const operations::verified_link link{(*source)->admin(), admin, arguments.name, arguments.topics};
+  auto found = operations::compare_structure(link);
   if (!found)
     return report(to, found.error());
   if (found->topics.empty() && found->differences.empty())
     return report(to, "link " + arguments.name + " has no topics to compare");
   {
     progress shown{to.err, arguments.shows_progress};
-    compare_records(link, arguments.is_sampled, shown, *found);
+    operations::compare_records(link, arguments.is_sampled, shown, *found);
   }
-  add_link_failures(read_link(admin, arguments.link()).value_or(*status), *found);
+  add_link_failures(operations::read_link(admin, arguments.link()).value_or(*status), *found);
   if (arguments.is_json)
     to.out << to_line(comparison_json(*found, arguments.is_sampled));
   else

@@ -76,7 +76,8 @@ result<storage::directory_totals> verify_directories(const log_arguments& argume
         storage::posix_file_system(), directory,
         [&](const storage::finding& found) { print_finding(arguments, to, located_in(directory, arguments, found)); },
         [&](std::uint64_t read) {
-          shown.show([&] { return bytes_for_people(static_cast<double>(all.segment_bytes + read)) + " checked"; });
+          shown.show(
+              [&] { return operations::bytes_for_people(static_cast<double>(all.segment_bytes + read)) + " checked"; });
         });
     if (!totals)
       return fail(totals.error().code, "cannot check " + directory + ": " + totals.error().message());
@@ -103,11 +104,13 @@ int verify_log(const log_arguments& arguments, const streams& to) {
                        {"journal_entries", totals->journal_entries}});
   } else {
     to.out << (totals->findings == 0 ? "No corruption found"
-                                     : "Corruption found in " + with_commas(totals->findings) + " places")
-           << "; checked: " << with_commas(totals->partitions) << " partitions, " << with_commas(totals->segments)
-           << " segments (" << bytes_for_people(static_cast<double>(totals->segment_bytes)) << ", "
-           << with_commas(totals->batches) << " batches), " << with_commas(totals->journal_groups)
-           << " journal groups (" << with_commas(totals->journal_entries) << " entries)\n";
+                                     : "Corruption found in " + operations::with_commas(totals->findings) + " places")
+           << "; checked: " << operations::with_commas(totals->partitions) << " partitions, "
+           << operations::with_commas(totals->segments) << " segments ("
+           << operations::bytes_for_people(static_cast<double>(totals->segment_bytes)) << ", "
+           << operations::with_commas(totals->batches) << " batches), "
+           << operations::with_commas(totals->journal_groups) << " journal groups ("
+           << operations::with_commas(totals->journal_entries) << " entries)\n";
   }
   return totals->findings == 0 ? exit_done : exit_failed;
 }
@@ -252,9 +255,9 @@ int dump_log(const log_arguments& arguments, const streams& to) {
       name_other_places(to, directory);
   }
   if (undecided > 0 || (aborted > 0 && !arguments.is_json))
-    to.err << "Left out " << counted(aborted, "aborted record") << " and " << counted(undecided, "record")
-           << " of unfinished transactions; --uncommitted prints them.\n";
-  return damaged == 0 ? int{exit_done} : report(to, "corrupt locations: " + with_commas(damaged));
+    to.err << "Left out " << operations::counted(aborted, "aborted record") << " and "
+           << operations::counted(undecided, "record") << " of unfinished transactions; --uncommitted prints them.\n";
+  return damaged == 0 ? int{exit_done} : report(to, "corrupt locations: " + operations::with_commas(damaged));
 }
 
 int show_set_aside(const log_arguments& arguments, const streams& to) {
@@ -271,8 +274,9 @@ int show_set_aside(const log_arguments& arguments, const streams& to) {
     auto until = time + storage::aside_retention_ms;
     to.out << (arguments.is_json ? to_line(
                    {{"path", path}, {"size_bytes", size_bytes}, {"kept_until_ms", until.value()}, {"reason", reason}})
-                                 : printable(path) + "  " + bytes_for_people(static_cast<double>(size_bytes))
-                                       + "  until " + (refill ? "its replica is in sync" : utc_text(until)) + "\n  "
+                                 : printable(path) + "  "
+                                       + operations::bytes_for_people(static_cast<double>(size_bytes)) + "  until "
+                                       + (refill ? "its replica is in sync" : operations::utc_text(until)) + "\n  "
                                        + printable(reason) + '\n');
   }
   auto& text = arguments.is_json ? to.err : to.out;
@@ -282,7 +286,7 @@ int show_set_aside(const log_arguments& arguments, const streams& to) {
     return exit_done;
   }
   if (arguments.is_dry_run) {
-    text << "Would delete " << counted(all.size(), "folder") << ".\n";
+    text << "Would delete " << operations::counted(all.size(), "folder") << ".\n";
     return exit_done;
   }
   to.out << std::flush;
@@ -291,7 +295,7 @@ int show_set_aside(const log_arguments& arguments, const streams& to) {
   for (const auto& one : all)
     if (auto removed = fs.remove_all(one.path); !removed)
       return report(to, removed.error().message());
-  text << "Deleted " << counted(all.size(), "folder") << ".\n";
+  text << "Deleted " << operations::counted(all.size(), "folder") << ".\n";
   return exit_done;
 }
 

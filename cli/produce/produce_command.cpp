@@ -130,7 +130,7 @@ private:
   std::uint64_t delivered_ = 0;
   std::uint64_t failed_ = 0;
   std::uint64_t without_key_ = 0;
-  std::int64_t started_ms_ = monotonic_ms();
+  std::int64_t started_ms_ = operations::monotonic_ms();
   std::int64_t waiting_since_ms_ = started_ms_;
   std::map<std::int32_t, std::string> sickness_; ///< that was reported last, by broker
   std::map<partition_id, partition_total> totals_;
@@ -163,7 +163,7 @@ result<void> produce_run::send_file(const std::string& path) {
   while (good && !input.ended()) {
     if (writer_.has_room())
       good = input.fill(writer_.unreported_bytes() > 0 ? 2 : 1000);
-    if (keyless_bytes_ > 0 && monotonic_ms() - keyless_since_ms_ >= arguments_.producing.linger_ms) {
+    if (keyless_bytes_ > 0 && operations::monotonic_ms() - keyless_since_ms_ >= arguments_.producing.linger_ms) {
       keyless_.next_batch();
       keyless_bytes_ = 0;
     }
@@ -182,13 +182,13 @@ result<void> produce_run::send_file(const std::string& path) {
 result<void> produce_run::poll(std::chrono::microseconds wait) {
   auto polled = writer_.poll(wait);
   if (writer_.unreported_bytes() == 0)
-    waiting_since_ms_ = monotonic_ms();
-  else if (monotonic_ms() - waiting_since_ms_ >= stalled_after_ms)
+    waiting_since_ms_ = operations::monotonic_ms();
+  else if (operations::monotonic_ms() - waiting_since_ms_ >= stalled_after_ms)
     name_sick_brokers();
   to_.out.flush();
   progress_.show([&] {
-    return with_commas(lines_) + " records read, " + bytes_for_people(static_cast<double>(writer_.unreported_bytes()))
-           + " in flight";
+    return operations::with_commas(lines_) + " records read, "
+           + operations::bytes_for_people(static_cast<double>(writer_.unreported_bytes())) + " in flight";
   });
   return polled ? session_.check_login() : polled;
 }
@@ -198,7 +198,7 @@ void produce_run::name_sick_brokers() {
   for (const auto& broker : impatient.describe_cluster().value_or(admin_client::cluster_info{}).brokers)
     if (std::exchange(sickness_[broker.id], broker.sickness) != broker.sickness && !broker.sickness.empty())
       report(to_, "waiting for acknowledgements; node " + std::to_string(broker.id) + " is sick: " + broker.sickness);
-  waiting_since_ms_ = monotonic_ms();
+  waiting_since_ms_ = operations::monotonic_ms();
 }
 
 void produce_run::add_line(std::string_view line) {
@@ -262,7 +262,7 @@ partition_id produce_run::place_keyless(const client::new_record& record) {
     keyless_bytes_ = 0;
   }
   if (keyless_bytes_ == 0)
-    keyless_since_ms_ = monotonic_ms();
+    keyless_since_ms_ = operations::monotonic_ms();
   keyless_bytes_ += size;
   return keyless_.choose(std::nullopt);
 }
@@ -274,7 +274,7 @@ void produce_run::take_delivery(const client::delivery& done) {
       name_line(failed_, done.first_id + i, why);
     return;
   }
-  waiting_since_ms_ = monotonic_ms();
+  waiting_since_ms_ = operations::monotonic_ms();
   auto& total = totals_[done.partition];
   total.records += done.count;
   delivered_ += done.count;
@@ -300,7 +300,7 @@ void produce_run::name_line(std::uint64_t& count, std::uint64_t id, const std::s
 }
 
 void produce_run::print_summary(std::ostream& out) const {
-  auto seconds = static_cast<double>(monotonic_ms() - started_ms_) / 1000;
+  auto seconds = static_cast<double>(operations::monotonic_ms() - started_ms_) / 1000;
   if (arguments_.is_json) {
     auto partitions = json::array();
     for (const auto& [partition, total] : totals_)
@@ -318,19 +318,21 @@ void produce_run::print_summary(std::ostream& out) const {
     return;
   }
   auto unless_zero = [](std::uint64_t count, const char* what) {
-    return count > 0 ? "; " + with_commas(count) + what : "";
+    return count > 0 ? "; " + operations::with_commas(count) + what : "";
   };
-  out << with_commas(delivered_) << " records (" << bytes_for_people(static_cast<double>(bytes_)) << ") to topic '"
-      << arguments_.producing.topic << "' in " << seconds << " s" << unless_zero(session_.reconnects(), " reconnects")
+  out << operations::with_commas(delivered_) << " records ("
+      << operations::bytes_for_people(static_cast<double>(bytes_)) << ") to topic '" << arguments_.producing.topic
+      << "' in " << seconds << " s" << unless_zero(session_.reconnects(), " reconnects")
       << unless_zero(without_key_, " without a key") << unless_zero(failed_, " failed") << '\n';
   if (totals_.size() > partitions_listed_max) {
     auto [least, most] = std::ranges::minmax_element(totals_, {}, [](const auto& one) { return one.second.records; });
-    out << "  " << with_commas(totals_.size()) << " partitions with " << with_commas(least->second.records) << " to "
-        << with_commas(most->second.records) << " records each; --json lists them\n";
+    out << "  " << operations::with_commas(totals_.size()) << " partitions with "
+        << operations::with_commas(least->second.records) << " to " << operations::with_commas(most->second.records)
+        << " records each; --json lists them\n";
     return;
   }
   for (const auto& [partition, total] : totals_)
-    out << "  partition " << partition.value() << ": " << with_commas(total.records) << " records, offsets "
+    out << "  partition " << partition.value() << ": " << operations::with_commas(total.records) << " records, offsets "
         << (total.first_offset < 0 ? "unknown"
                                    : std::to_string(total.first_offset) + " to " + std::to_string(total.last_offset))
         << '\n';

@@ -11,7 +11,7 @@ namespace {
 void add_part_options(CLI::App& produce, part_encoding& part, bool& is_json, const std::string& noun,
                       const std::string& schema_names, const std::string& message_name) {
   auto set = [&part, &is_json, noun](const std::string& text) {
-    auto chosen = parse_subject_choice(text);
+    auto chosen = operations::parse_subject_choice(text);
     if (!chosen)
       throw CLI::ValidationError("--" + noun + "-schema", chosen.error().detail);
     part.chosen = std::move(*chosen);
@@ -24,7 +24,7 @@ void add_part_options(CLI::App& produce, part_encoding& part, bool& is_json, con
   produce.add_option(message_name, part.message, "The Protobuf message of each " + noun + "; by default the first")
       ->type_name("NAME")
       ->needs(subject);
-  add_choice(produce, "--" + noun + "-format", part.format, byte_formats_by_name(),
+  add_choice(produce, "--" + noun + "-format", part.format, operations::byte_formats_by_name(),
              "Each " + noun + " is text, hex, base64, int16, int32 or int64 [text]")
       ->type_name("FORMAT")
       ->excludes(subject);
@@ -42,8 +42,8 @@ result<schema_client::known_schema_ptr> fetch_encoding(const schema_client::sche
 
 result<void> encode_part(std::optional<bytes>& data, const schema_client::known_schema_ptr& with,
                          const part_encoding& part, const std::string& noun) {
-  if (data && part.format != byte_format::text) {
-    auto parsed = parse_bytes(part.format, data->view());
+  if (data && part.format != operations::byte_format::text) {
+    auto parsed = operations::parse_bytes(part.format, data->view());
     if (!parsed)
       return fail(parsed.error().code, "the " + noun + ' ' + parsed.error().detail);
     data = bytes::copy_of(*parsed);

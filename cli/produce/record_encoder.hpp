@@ -12,9 +12,9 @@
 namespace troupe::command {
 
 struct part_encoding {
-  subject_choice chosen{}; ///< an empty subject: the part is sent as it is
-  std::string message{};   ///< of a Protobuf schema; empty: its first
-  byte_format format = byte_format::text;
+  operations::subject_choice chosen{}; ///< an empty subject: the part is sent as it is
+  std::string message{};               ///< of a Protobuf schema; empty: its first
+  operations::byte_format format = operations::byte_format::text;
 
   bool is_wanted() const { return !chosen.subject.empty(); }
 };

@@ -57,7 +57,7 @@ void record_writer::send_queued() {
   auto count = queued_.records.size();
   if (count == 0 || !producer_)
     return;
-  chunks_[queued_.first_id] = {count, count, std::exchange(queued_bytes_, 0), monotonic_ns()};
+  chunks_[queued_.first_id] = {count, count, std::exchange(queued_bytes_, 0), operations::monotonic_ns()};
   queued_.reply_to = caf::actor_cast<client::delivery_listener>(self_);
   self_->send(*producer_, std::exchange(queued_, {}));
   queued_.records.reserve(count);
@@ -100,7 +100,7 @@ void record_writer::settle(const client::delivery& done) {
 }
 
 std::string failure_text(const client::delivery& failed) {
-  auto text = sentence_of(failed.what);
+  auto text = operations::sentence_of(failed.what);
   if (failed.what == errc::timed_out)
     text = "not acknowledged: " + text;
   else if (auto name = wire::name(wire::to_error_code(failed.what.code));

@@ -81,8 +81,9 @@ quorum_search search_quorum(const config::topology& file, const std::string& pat
     if (!one.cluster_id && !accepts_connections(one.server))
       search.unreachable.push_back(one.server);
     else if (!one.cluster_id || !one.quorum_refusal.empty())
-      search.unknown.push_back("the node at " + one.server + " is running, but cannot be asked: "
-                               + (one.cluster_id ? one.quorum_refusal : sentence_of(one.cluster_id.error())));
+      search.unknown.push_back(
+          "the node at " + one.server + " is running, but cannot be asked: "
+          + (one.cluster_id ? one.quorum_refusal : operations::sentence_of(one.cluster_id.error())));
   }
   return search;
 }

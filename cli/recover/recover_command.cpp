@@ -19,7 +19,7 @@ namespace {
 struct recover_arguments : directory_arguments {
   bool rejoins = false;
   bool drops_bad_entry = false;
-  kept_history keep = kept_history::undecided;
+  operations::kept_history keep = operations::kept_history::undecided;
 };
 
 /// Shows the risks, asks, carries the plan out and prints the next steps.
@@ -95,7 +95,7 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     return exit_usage;
   if (auto owned = check_directory_owner(node->data_directory); !owned)
     return report(to, owned.error());
-  if (arguments.keep != kept_history::undecided && node->object_store.empty())
+  if (arguments.keep != operations::kept_history::undecided && node->object_store.empty())
     return report_usage(to, error{errc::invalid_argument, "--keep needs an object_store in the node's configuration"});
   auto& fs = storage::posix_file_system();
   for (const auto& directory : config::data_directories_of(*node))
@@ -115,7 +115,8 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     const auto needed_bytes = static_cast<std::uint64_t>(node->log_segment_bytes + 2 * node->journal_file_bytes);
     for (const auto& directory : changes.directories)
       if (!arguments.is_json && fs.free_bytes(directory).value_or(needed_bytes) < needed_bytes)
-        report(to, "warning: " + directory + " has less than " + bytes_for_people(static_cast<double>(needed_bytes))
+        report(to, "warning: " + directory + " has less than "
+                       + operations::bytes_for_people(static_cast<double>(needed_bytes))
                        + " free, so records that the node sets aside may be lost; free space before you start it");
     return carry_out(arguments, to, *plan, changes, recovery::rejoin);
   }
@@ -132,7 +133,8 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     if (!search.rules_out_quorum(arguments, to))
       return exit_failed;
   }
-  if (!arguments.is_json && !node->object_store.empty() && !plan->dropped && arguments.keep == kept_history::undecided)
+  if (!arguments.is_json && !node->object_store.empty() && !plan->dropped
+      && arguments.keep == operations::kept_history::undecided)
     report(to, "warning: without --keep, tiered topics take the object store's newer records when the node starts; to "
                "go back to these disks, add --keep disks");
   auto apply = [&](storage::file_system& files, const recovery::recovery_plan& confirmed) {

@@ -8,7 +8,7 @@
 namespace troupe::command {
 
 /// Without a choice, only additions are taken. Does nothing for a node without an object store.
-result<void> store_recovery_choice(const config::node_options& node, kept_history keep);
+result<void> store_recovery_choice(const config::node_options& node, operations::kept_history keep);
 /// On a detached thread, if there is a choice. It counts for this start only.
 void attach_in_background(const config::node_options& node, const connection_arguments& connection);
 

@@ -13,7 +13,7 @@ namespace {
 struct restore_arguments {
   connection_arguments connection;
   store_arguments store;
-  restore_choices choices;
+  operations::restore_choices choices;
   std::int64_t stall_timeout_ms = 60'000;
   bool is_dry_run = false;
   bool is_confirmed = false;
@@ -21,10 +21,10 @@ struct restore_arguments {
   bool shows_progress = false;
 };
 
-int finish_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned,
-                   const restore_outcome* outcome) {
+int finish_restore(const restore_arguments& arguments, const streams& to, const operations::planned_restore& planned,
+                   const operations::restore_outcome* outcome) {
   auto plan = outcome ? planned.plan : planned.as_foreseen();
-  auto problems = restore_problems(plan, outcome);
+  auto problems = operations::restore_problems(plan, outcome);
   if (arguments.is_json) {
     to.out << to_line(restore_json(plan, planned.target, outcome));
     return problems.empty() ? exit_done : exit_failed;
@@ -41,7 +41,7 @@ int finish_restore(const restore_arguments& arguments, const streams& to, const 
 
 /// Names what will fail before anything changes, also with --yes.
 bool confirm_restore(const restore_arguments& arguments, const streams& to, admin_client& admin,
-                     const planned_restore& planned) {
+                     const operations::planned_restore& planned) {
   if (arguments.is_json && arguments.is_confirmed)
     return true;
   if (arguments.is_json)
@@ -52,36 +52,38 @@ bool confirm_restore(const restore_arguments& arguments, const streams& to, admi
 }
 
 /// Names the records that the confirmed plan had and the new one lacks. A live source's retention makes that ordinary.
-std::vector<std::string> notes_on_dropped_records(const restore_plan& confirmed, const restore_plan& plan) {
-  std::map<topic_id, const topic_plan*> current;
+std::vector<std::string> notes_on_dropped_records(const operations::restore_plan& confirmed,
+                                                  const operations::restore_plan& plan) {
+  std::map<topic_id, const operations::topic_plan*> current;
   for (const auto& topic : plan.topics)
     current.emplace(topic.source_id, &topic);
   std::vector<std::string> ranges;
   for (const auto& topic : confirmed.topics) {
     const auto* now = current[topic.source_id];
-    for (std::size_t i = 0; topic.action == topic_action::create && i < topic.partitions.size(); ++i) {
+    for (std::size_t i = 0; topic.action == operations::topic_action::create && i < topic.partitions.size(); ++i) {
       const auto& shown = topic.partitions[i].state;
       const auto is_left = now != nullptr && i < now->partitions.size() && now->partitions[i].state.has_records();
       const auto end = is_left ? std::min(shown.end, now->partitions[i].state.start) : shown.end;
       if (shown.start < end)
         ranges.push_back(std::to_string(shown.start.value()) + " to " + std::to_string(end.value() - 1) + " of "
-                         + partition_label(topic.name, i));
+                         + operations::partition_label(topic.name, i));
     }
   }
   if (ranges.empty())
     return {};
   return {"the source has dropped records while the prompt was waiting, so these are not restored: offsets "
-          + some_names(plan.choices, ranges)};
+          + operations::some_names(plan.choices, ranges)};
 }
 
-int restore_from_store(const restore_arguments& arguments, const streams& to, opened_store store, admin_client& admin) {
+int restore_from_store(const restore_arguments& arguments, const streams& to, operations::opened_store store,
+                       admin_client& admin) {
   auto refuse = [&](const error& why) {
     return why == errc::invalid_argument ? report_usage(to, why) : report(to, why);
   };
   std::set<std::string> intact;
   auto make_plan = [&] {
-    return make_restore_plan(arguments.choices, arguments.is_dry_run, store, admin, intact,
-                             progress{to.err, arguments.shows_progress});
+    return operations::make_restore_plan(arguments.choices, arguments.is_dry_run, store, admin, intact,
+                                         progress{to.err, arguments.shows_progress});
   };
   auto planned = make_plan();
   if (!planned)
@@ -99,7 +101,7 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
     const auto confirmed = std::exchange(planned, make_plan());
     if (!planned)
       return refuse(planned.error());
-    if (auto same = check_same_sources(confirmed->plan, planned->plan); !same)
+    if (auto same = operations::check_same_sources(confirmed->plan, planned->plan); !same)
       return report(to, same.error());
     dropped = notes_on_dropped_records(confirmed->plan, planned->plan);
     if (!planned->plan.blockers.empty())
@@ -107,18 +109,19 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
   }
   auto outcome = [&] {
     progress shown{to.err, arguments.shows_progress};
-    return run_restore(admin, *store.objects, planned->plan, arguments.stall_timeout_ms, shown);
+    return operations::run_restore(admin, *store.objects, planned->plan, arguments.stall_timeout_ms, shown);
   }();
   outcome.notes.insert(outcome.notes.end(), dropped.begin(), dropped.end());
   return finish_restore(arguments, to, *planned, &outcome);
 }
 
 int run_restore_command(const restore_arguments& arguments, const streams& to) {
-  if (auto valid = check_restore_choices(arguments.choices); !valid)
+  if (auto valid = operations::check_restore_choices(arguments.choices); !valid)
     return report_usage(to, valid.error());
-  return with_store_and_client(
-      to, arguments.store, arguments.connection,
-      [&](const opened_store& store, admin_client& admin) { return restore_from_store(arguments, to, store, admin); });
+  return with_store_and_client(to, arguments.store, arguments.connection,
+                               [&](const operations::opened_store& store, admin_client& admin) {
+                                 return restore_from_store(arguments, to, store, admin);
+                               });
 }
 
 } // namespace

@@ -79,7 +79,8 @@ endpoint registry_of_broker(admin_client& admin, std::int32_t broker, http_setti
     auto found =
         impatient.call_broker<wire::find_schema_registry_response>(broker, wire::find_schema_registry_request{});
     if (!found || !found->is_built_in)
-      return fail(errc::io_error, found ? "it has no schema_registry_listener" : sentence_of(found.error()));
+      return fail(errc::io_error,
+                  found ? "it has no schema_registry_listener" : operations::sentence_of(found.error()));
     auto own = settings;
     own.urls = found->urls;
     return schema_client::http_endpoints(own).and_then([&](const auto& all) { return all.front().exchange(call); });

@@ -11,14 +11,14 @@ struct schema_arguments {
   connection_arguments connection;
   std::string registry;
   bool is_json = false;
-  subject_choice chosen;
+  operations::subject_choice chosen;
   std::string prefix;
   std::optional<std::int32_t> id;
   bool is_long = false;
   bool with_deleted = false;
   std::string file;
   std::string format;
-  std::vector<reference_choice> references;
+  std::vector<operations::reference_choice> references;
   bool normalizes = false;
   std::optional<schema::compatibility> level;
   bool resets_level = false;

@@ -18,7 +18,7 @@ using schema_client::schema_source;
 
 result<schema_source> candidate_of(const schema_arguments& arguments, const registry_client& registry) {
   return read_schema_file(arguments.file, arguments.format).and_then([&](const schema_source& source) {
-    return with_references(source, arguments.references, registry);
+    return operations::with_references(source, arguments.references, registry);
   });
 }
 
@@ -59,10 +59,11 @@ int register_schema(const schema_arguments& arguments, const streams& to, const 
   if (!found && (found.error().is_transient() || found.error() == errc::invalid_config))
     return report(to, found.error().detail);
   auto is_new = !found;
-  auto allowed = arguments.is_dry_run ? permission_warnings::filter(registry.check_permission("register", subject))
-                                      : result<void>{};
+  auto allowed = arguments.is_dry_run
+                     ? operations::permission_warnings::filter(registry.check_permission("register", subject))
+                     : result<void>{};
   if (allowed && arguments.is_dry_run && arguments.level)
-    allowed = permission_warnings::filter(registry.check_permission("configure", subject));
+    allowed = operations::permission_warnings::filter(registry.check_permission("configure", subject));
   if (!allowed)
     return report(to, allowed.error());
   if (arguments.is_dry_run && is_new) {
@@ -90,13 +91,13 @@ int register_schema(const schema_arguments& arguments, const streams& to, const 
 int check_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
   auto messages = candidate_of(arguments, registry).and_then([&](const schema_source& source) {
-    return incompatibilities_of(arguments.chosen, arguments.level, source, registry);
+    return operations::incompatibilities_of(arguments.chosen, arguments.level, source, registry);
   });
   if (!messages)
     return report_candidate(to, arguments, messages.error());
   if (arguments.is_json) {
     to.out << to_line({{"subject", subject}, {"compatible", messages->empty()}, {"messages", *messages}});
-  } else if (auto versions = live_versions(registry, subject); versions && versions->empty()) {
+  } else if (auto versions = operations::live_versions(registry, subject); versions && versions->empty()) {
     to.out << "valid; " << printable(subject) << " has no version to compare it with\n";
   } else {
     to.out << (messages->empty() ? "compatible with " : "not compatible with ") << printable(subject) << '\n';
@@ -109,15 +110,17 @@ int check_schema(const schema_arguments& arguments, const streams& to, const reg
 int delete_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
   auto discards = [&] {
-    const schema_deletion trial{.chosen = arguments.chosen, .is_permanent = true, .is_dry_run = true};
-    return arguments.is_permanent && delete_schemas(trial, registry)
-               ? discard_list{"Records that use these schemas of " + subject
-                              + " may become unreadable. This changes the registry " + registry.server_name() + '.'}
-               : discard_list{};
+    const operations::schema_deletion trial{.chosen = arguments.chosen, .is_permanent = true, .is_dry_run = true};
+    return arguments.is_permanent && operations::delete_schemas(trial, registry)
+               ? operations::discard_list{"Records that use these schemas of " + subject
+                                          + " may become unreadable. This changes the registry "
+                                          + registry.server_name() + '.'}
+               : operations::discard_list{};
   };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards))
     return exit_failed;
-  auto versions = delete_schemas({arguments.chosen, arguments.is_permanent, arguments.is_dry_run}, registry);
+  auto versions =
+      operations::delete_schemas({arguments.chosen, arguments.is_permanent, arguments.is_dry_run}, registry);
   if (!versions)
     return report(to, versions.error().detail);
   for (auto version : *versions)

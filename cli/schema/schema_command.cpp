@@ -21,7 +21,7 @@ struct schema_subcommand {
 
   CLI::Option* add_subject(const std::string& description, bool takes_version) const {
     auto set = [&chosen = arguments.chosen, takes_version](const std::string& text) {
-      chosen = valid_or_throw(parse_subject_choice(text), "SUBJECT");
+      chosen = valid_or_throw(operations::parse_subject_choice(text), "SUBJECT");
       if (!takes_version && chosen.version.value_or(0) > 0)
         throw CLI::ValidationError("SUBJECT", "this command takes no version; write " + text
                                                   + "@latest if that is the subject's name");
@@ -50,7 +50,8 @@ struct schema_subcommand {
         if (equals == 0 || equals == text.npos)
           throw CLI::ValidationError("--reference", "'" + text + "' is not NAME=SUBJECT or NAME=SUBJECT@VERSION");
         references.push_back(
-            {text.substr(0, equals), valid_or_throw(parse_subject_choice(text.substr(equals + 1)), "--reference")});
+            {text.substr(0, equals),
+             valid_or_throw(operations::parse_subject_choice(text.substr(equals + 1)), "--reference")});
       }
     };
     app.add_option_function<std::vector<std::string>>(

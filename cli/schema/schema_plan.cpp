@@ -134,8 +134,8 @@ result<void> schema_planner::add_version(const declared_schema& declared, subjec
   if (!level)
     return fail(std::move(level));
   auto verdict = versions.empty() || change.level || has_planned_reference(*change.source)
-                     ? check_locally(schemas_, entry.subject, versions, *level, **parsed)
-                     : incompatibilities(registry_, entry.subject, *change.source);
+                     ? operations::check_locally(schemas_, entry.subject, versions, *level, **parsed)
+                     : operations::incompatibilities(registry_, entry.subject, *change.source);
   if (!verdict)
     return fail(std::move(verdict));
   for (const auto& message : *verdict)
@@ -180,7 +180,7 @@ result<void> schema_planner::add(const declared_schema& declared) {
       return version.map([](auto) {});
     change.source->references.push_back({reference.name, reference.subject, **version});
   }
-  auto versions = live_versions(registry_, entry.subject);
+  auto versions = operations::live_versions(registry_, entry.subject);
   if (!versions)
     return fail(std::move(versions));
   auto old_level = declared.level ? registry_.own_level(entry.subject) : declared.level;

@@ -10,7 +10,7 @@ namespace {
 /// The other subjects that any version refers to.
 result<std::set<std::string>> referenced_subjects(const schema_client::registry_client& registry,
                                                   const std::string& subject) {
-  auto versions = live_versions(registry, subject);
+  auto versions = operations::live_versions(registry, subject);
   if (!versions)
     return fail(std::move(versions));
   std::set<std::string> targets;

@@ -156,8 +156,8 @@ int get_schema(const schema_arguments& arguments, const streams& to, const regis
 int show_or_set_level(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
   const auto changes = arguments.level || arguments.resets_level;
-  auto own =
-      changes ? change_level(registry, subject, arguments.level, arguments.is_dry_run) : registry.own_level(subject);
+  auto own = changes ? operations::change_level(registry, subject, arguments.level, arguments.is_dry_run)
+                     : registry.own_level(subject);
   if (!own)
     return report(to, own.error().detail);
   auto level = *own ? reply<schema::compatibility>{**own} : registry.level(changes ? "" : subject);

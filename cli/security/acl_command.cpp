@@ -25,7 +25,8 @@ struct acl_arguments {
 };
 
 /// As a table, or with `verb` as one line each.
-int print_acls(const acl_arguments& arguments, const streams& to, const acl_list& acls, std::string_view verb = {}) {
+int print_acls(const acl_arguments& arguments, const streams& to, const operations::acl_list& acls,
+               std::string_view verb = {}) {
   text_table table;
   table.row({"PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST"});
   for (const auto& acl : acls) {
@@ -51,7 +52,8 @@ int print_acls(const acl_arguments& arguments, const streams& to, const acl_list
 }
 
 /// The ACLs of the given principals on the given resources; none given means all.
-result<acl_list> select_acls(admin_client& client, const config::acl_grant& grant, security::acl_pattern pattern) {
+result<operations::acl_list> select_acls(admin_client& client, const config::acl_grant& grant,
+                                         security::acl_pattern pattern) {
   std::vector<security::acl_filter> filters;
   for (const auto& [resource, name] : grant.resources())
     filters.push_back({resource, name, pattern});
@@ -69,7 +71,7 @@ result<acl_list> select_acls(admin_client& client, const config::acl_grant& gran
       if (principals.empty() || principals.contains(acl.principal))
         selected.insert(acl);
   }
-  return acl_list(selected.begin(), selected.end());
+  return operations::acl_list(selected.begin(), selected.end());
 }
 
 int list_acl_bindings(const acl_arguments& arguments, const streams& to, admin_client& client) {
@@ -78,12 +80,12 @@ int list_acl_bindings(const acl_arguments& arguments, const streams& to, admin_c
 }
 
 int add_acl_bindings(const acl_arguments& arguments, const streams& to, admin_client& client) {
-  auto acls = arguments.grant.expand().and_then(check_new_acls);
+  auto acls = arguments.grant.expand().and_then(operations::check_new_acls);
   if (!acls)
     return report_usage(to, acls.error());
-  for (const auto& warning : acl_warnings(*acls))
+  for (const auto& warning : operations::acl_warnings(*acls))
     report(to, "warning: " + warning);
-  auto created = add_acls(client, *acls, arguments.is_dry_run);
+  auto created = operations::add_acls(client, *acls, arguments.is_dry_run);
   return created ? print_acls(arguments, to, *acls, arguments.is_dry_run ? "would add" : "added")
                  : report(to, created.error());
 }
@@ -102,7 +104,7 @@ int remove_acl_bindings(const acl_arguments& arguments, const streams& to, admin
     std::erase_if(*acls, [&](const auto& acl) { return !std::binary_search(named->begin(), named->end(), acl); });
   if (acls->empty())
     return report(to, "no ACL matches: see `troupe acl list`");
-  auto deleted = remove_acls(client, *acls, arguments.is_dry_run);
+  auto deleted = operations::remove_acls(client, *acls, arguments.is_dry_run);
   return deleted ? print_acls(arguments, to, *deleted, arguments.is_dry_run ? "would remove" : "removed")
                  : report(to, deleted.error());
 }

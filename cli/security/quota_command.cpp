@@ -70,7 +70,7 @@ bool is_unknown_quota_user(admin_client& client, const std::string& name) {
   const auto users = security_admin{client}.list_users();
   if (!users || users->contains(name))
     return false;
-  const auto clients = measure_client_traffic(client, 0);
+  const auto clients = admin_requests::measure_client_traffic(client, 0);
   return clients && std::ranges::count(*clients, name, &wire::client_counters::user) == 0;
 }
 
@@ -110,15 +110,15 @@ int alter_client_quotas(const quota_arguments& arguments, const streams& to, adm
 int show_client_traffic(const quota_arguments& arguments, const streams& to, admin_client& client) {
   if (arguments.interval_ms < 1'000)
     return report_usage(to, {errc::invalid_request, "--interval must be at least 1s"});
-  auto traffic = measure_client_traffic(client, arguments.interval_ms);
+  auto traffic = admin_requests::measure_client_traffic(client, arguments.interval_ms);
   if (!traffic)
     return report(to, traffic.error());
-  auto size = [](std::int64_t count) { return bytes_for_people(static_cast<double>(count)); };
+  auto size = [](std::int64_t count) { return operations::bytes_for_people(static_cast<double>(count)); };
   text_table table;
   table.row({"USER", "CLIENT ID", "CONNECTIONS", "REQUESTS/S", "IN/S", "OUT/S"});
   for (const auto& one : *traffic)
     if (arguments.is_json)
-      to.out << to_line(client_traffic_json<json>(one));
+      to.out << to_line(admin_requests::client_traffic_json<json>(one));
     else
       table.row({one.user, one.client_id, std::to_string(one.connections), std::to_string(one.requests),
                  size(one.received_bytes), size(one.sent_bytes)});

@@ -66,20 +66,21 @@ public:
   /// The first ACL on the cluster closes it to the caller, so its step adds all of them in one request.
   result<void> add(const security::acl_binding& acl, bool is_dry_run) {
     if (!is_on_cluster(acl))
-      return check_new_acls({acl}).and_then([&](const auto& acls) { return add_acls(admin_, acls, is_dry_run); });
+      return operations::check_new_acls({acl}).and_then(
+          [&](const auto& acls) { return operations::add_acls(admin_, acls, is_dry_run); });
     if (!added_.empty())
       return {};
-    acl_list missing;
+    operations::acl_list missing;
     std::ranges::copy_if(file_.acls, std::back_inserter(missing),
                          [&](const auto& one) { return is_on_cluster(one) && !existing_.contains(one); });
-    return add_acls(admin_, missing, is_dry_run).map([&] { added_ = missing; });
+    return operations::add_acls(admin_, missing, is_dry_run).map([&] { added_ = missing; });
   }
 
   result<void> remove(const security::acl_binding& acl, bool is_dry_run) {
     if (!is_dry_run || !is_on_cluster(acl))
-      return remove_acls(admin_, {acl}, is_dry_run).map([](const auto&) {});
+      return operations::remove_acls(admin_, {acl}, is_dry_run).map([](const auto&) {});
     removed_.push_back(acl);
-    return check_acl_change(admin_, added_, removed_);
+    return operations::check_acl_change(admin_, added_, removed_);
   }
 
 private:
@@ -87,8 +88,8 @@ private:
   const config::topology& file_;
   std::set<security::acl_binding> existing_;
   // On the cluster. They decide whether a later step leaves an administrator.
-  acl_list added_;
-  acl_list removed_;
+  operations::acl_list added_;
+  operations::acl_list removed_;
 };
 
 /// Of the actor that this changes, renames or deletes, or else null.
@@ -120,8 +121,8 @@ result<std::vector<step>> plan_users(admin_client& admin, const config::topology
           config::mistake{user.where, "no password for user '" + name + "'", password.error().detail}.message());
     const auto known = existing->contains(name) ? existing->at(name) : security_admin::user_info{};
     auto set = [&admin, known, wanted = user, given = *password](bool is_dry_run) {
-      return dropped_mechanisms(wanted, known).and_then([&](const auto&) {
-        return write_user(admin, wanted, given, is_dry_run);
+      return operations::dropped_mechanisms(wanted, known).and_then([&](const auto&) {
+        return operations::write_user(admin, wanted, given, is_dry_run);
       });
     };
     if (!existing->contains(name))
@@ -133,8 +134,8 @@ result<std::vector<step>> plan_users(admin_client& admin, const config::topology
   }
   for (const auto& [name, user] : *existing)
     if (!file.users.contains(name) && !user.is_essential)
-      steps.push_back(
-          make_step({change_action::remove, "user", name}, std::bind_front(delete_user, std::ref(admin), name)));
+      steps.push_back(make_step({change_action::remove, "user", name},
+                                std::bind_front(operations::delete_user, std::ref(admin), name)));
   return steps;
 }
 

@@ -91,13 +91,13 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
   const auto password = new_password_of(arguments);
   if (!password)
     return report_usage(to, password.error());
-  const auto dropped = expect_user(client, user.name, arguments.is_new).and_then([&](const auto& known) {
-    return dropped_mechanisms(user, known);
+  const auto dropped = operations::expect_user(client, user.name, arguments.is_new).and_then([&](const auto& known) {
+    return operations::dropped_mechanisms(user, known);
   });
   if (!dropped)
     return report(to, dropped.error());
-  if (auto set = write_user(client, user, *password, arguments.is_dry_run); !set) {
-    const auto may_be_set = is_unavailable(set.error()) || set.error() == errc::authentication_failed;
+  if (auto set = operations::write_user(client, user, *password, arguments.is_dry_run); !set) {
+    const auto may_be_set = admin_requests::is_unavailable(set.error()) || set.error() == errc::authentication_failed;
     if (may_be_set && arguments.generate && !arguments.is_dry_run)
       to.out << (arguments.is_json ? to_line({{"user", user.name}, {"ok", false}, {"password", password->reveal()}})
                                    : "the password may have been set to: " + password->reveal() + '\n');
@@ -120,7 +120,7 @@ int reset_scram_password(const user_arguments& arguments, const streams& to) {
 
 int delete_scram_user(const user_arguments& arguments, const streams& to, admin_client& client) {
   const auto& name = arguments.user.name;
-  if (auto deleted = delete_user(client, name, arguments.is_dry_run); !deleted)
+  if (auto deleted = operations::delete_user(client, name, arguments.is_dry_run); !deleted)
     return report(to, deleted.error());
   json line{{"user", name}, {"ok", true}};
   if (arguments.is_dry_run)

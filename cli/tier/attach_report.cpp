@@ -8,36 +8,38 @@ namespace troupe::command {
 
 namespace {
 
-std::string kept_name(kept_history which) {
-  return which == kept_history::undecided ? "undecided" : which == kept_history::disks ? "disks" : "store";
+std::string kept_name(operations::kept_history which) {
+  return which == operations::kept_history::undecided ? "undecided"
+         : which == operations::kept_history::disks   ? "disks"
+                                                      : "store";
 }
 
-std::string effect_text(const partition_choice& one) {
+std::string effect_text(const operations::partition_choice& one) {
   std::vector<std::string> effects;
   const auto own = one.on_disks();
-  if (one.other && one.log && one.keeps != kept_history::disks) {
+  if (one.other && one.log && one.keeps != operations::kept_history::disks) {
     const auto& other = one.other->state;
     if (other.start > own.base && own.base < own.end)
-      effects.push_back("the store has DELETED " + offsets_text(own.base, std::min(other.start, own.end)));
+      effects.push_back("the store has DELETED " + operations::offsets_text(own.base, std::min(other.start, own.end)));
     if (one.shared_end < std::min(one.log->end, other.end))
-      effects.push_back("the store REPLACES " + offsets_text(one.shared_end, one.log->end));
+      effects.push_back("the store REPLACES " + operations::offsets_text(one.shared_end, one.log->end));
     if (other.kind == metadata::tier_kind::backup)
       effects.emplace_back("the store's values and tombstones replace older ones");
   }
   for (const auto& [base, end] : one.lost_on_disks())
-    effects.push_back("the disks have LOST " + offsets_text(base, end));
+    effects.push_back("the disks have LOST " + operations::offsets_text(base, end));
   if (!one.remark.empty())
     effects.push_back(one.remark);
   return strings::join(effects, "; ");
 }
 
-std::vector<std::string> metadata_differences(const newer_metadata& newer) {
+std::vector<std::string> metadata_differences(const operations::newer_metadata& newer) {
   std::vector<std::string> lines;
   for (const auto& [id, name] : newer.topics)
     lines.push_back((name.empty() ? "a topic with the id " + id : "topic '" + name + "'") + " is only in the store"
-                    + (is_restored_topic(newer, id) ? ", and is restored"
-                       : newer.restore              ? ", and is left there"
-                                                    : ""));
+                    + (operations::is_restored_topic(newer, id) ? ", and is restored"
+                       : newer.restore                          ? ", and is left there"
+                                                                : ""));
   for (const auto& [topic, count] : newer.partition_counts)
     lines.push_back("in the store, topic '" + topic + "' has " + std::to_string(count) + " partitions");
   for (const auto& [topic, changes] : newer.configs)
@@ -49,9 +51,11 @@ std::vector<std::string> metadata_differences(const newer_metadata& newer) {
   return lines;
 }
 
-json range_json(const offset_range& range) { return {{"from", range.base.value()}, {"until", range.end.value()}}; }
+json range_json(const operations::offset_range& range) {
+  return {{"from", range.base.value()}, {"until", range.end.value()}};
+}
 
-json choice_json(const partition_choice& one) {
+json choice_json(const operations::partition_choice& one) {
   return {{"topic", one.topic},
           {"partition", one.name.partition.value()},
           {"keeps", kept_name(one.keeps)},
@@ -65,12 +69,12 @@ json choice_json(const partition_choice& one) {
 
 } // namespace
 
-std::string attachment_text(const attachment_plan& plan, kept_history keep) {
+std::string attachment_text(const operations::attachment_plan& plan, operations::kept_history keep) {
   text_table table;
   table.row({"PARTITION", "DISKS", "STORE", "WRITER", "KEEPS", "NOTE"});
   for (const auto& one : plan.partitions)
-    table.row({one.label(), offsets_text(one.on_disks().base, one.on_disks().end),
-               one.other ? offsets_text(one.other->state.start, one.other->state.end) : "missing",
+    table.row({one.label(), operations::offsets_text(one.on_disks().base, one.on_disks().end),
+               one.other ? operations::offsets_text(one.other->state.start, one.other->state.end) : "missing",
                one.other ? std::to_string(one.other->state.history.writer().value()) : "-", kept_name(one.keeps),
                effect_text(one)});
   auto text = plan.partitions.empty() ? "No partition differs from the store.\n" : table.str();
@@ -78,10 +82,10 @@ std::string attachment_text(const attachment_plan& plan, kept_history keep) {
     text += "  - " + printable(line) + '\n';
   if (!plan.needs_choice())
     return text + "The cluster owns its store; there is nothing to choose.\n";
-  if (keep != kept_history::store)
+  if (keep != operations::kept_history::store)
     text +=
         "\n--keep disks: the cluster goes on as it is. `troupe restore --topic` can still read the store's history.";
-  if (keep != kept_history::disks)
+  if (keep != operations::kept_history::disks)
     text += "\n--keep store: the cluster takes the store's records, deletions, group offsets, topic configs and newer "
             "topics,\n"
             "and the ACLs, users and actors that it lacks. Stop the clients first.";
@@ -89,9 +93,10 @@ std::string attachment_text(const attachment_plan& plan, kept_history keep) {
          + "\nAttaching detaches every other copy of this cluster. Do not attach a clone to the original's store.\n";
 }
 
-json attachment_json(const attachment_plan& plan) {
+json attachment_json(const operations::attachment_plan& plan) {
   auto topics = json_array(plan.newer.topics, [&](const auto& one) {
-    return json{{"id", one.first}, {"topic", one.second}, {"restored", is_restored_topic(plan.newer, one.first)}};
+    return json{
+        {"id", one.first}, {"topic", one.second}, {"restored", operations::is_restored_topic(plan.newer, one.first)}};
   });
   return {{"detached", plan.needs_choice()},
           {"partitions", json_array(plan.partitions, choice_json)},

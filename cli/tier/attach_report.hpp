@@ -6,7 +6,7 @@
 
 namespace troupe::command {
 
-std::string attachment_text(const attachment_plan& plan, kept_history keep);
-json attachment_json(const attachment_plan& plan);
+std::string attachment_text(const operations::attachment_plan& plan, operations::kept_history keep);
+json attachment_json(const operations::attachment_plan& plan);
 
 } // namespace troupe::command

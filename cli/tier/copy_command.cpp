@@ -27,51 +27,53 @@ struct tier_copy_arguments {
   bool shows_progress = false;
 };
 
-result<std::vector<borrowing_topic>> plan_tier_copy(const tier_copy_arguments& arguments, admin_client& admin) {
+result<std::vector<operations::borrowing_topic>> plan_tier_copy(const tier_copy_arguments& arguments,
+                                                                admin_client& admin) {
   for (const auto& name : arguments.topics)
     if (auto known = admin.describe_topic(name); !known)
       return fail(std::move(known));
-  return describe_tiers(admin, arguments.topics.empty() ? std::nullopt : std::optional{arguments.topics})
-      .map(borrowing_topics);
+  return admin_requests::describe_tiers(admin,
+                                        arguments.topics.empty() ? std::nullopt : std::optional{arguments.topics})
+      .map(operations::borrowing_topics);
 }
 
-std::string tier_copy_text(const std::vector<borrowing_topic>& topics) {
+std::string tier_copy_text(const std::vector<operations::borrowing_topic>& topics) {
   if (topics.empty())
     return "No topic borrows objects.\n";
   text_table table;
   table.row({"TOPIC", "TO COPY, AT MOST"});
   for (const auto& topic : topics)
-    table.row({topic.name,
-               bytes_for_people(static_cast<double>(topic.is_copying ? topic.uncopied_bytes : topic.remote_bytes))});
+    table.row({topic.name, operations::bytes_for_people(
+                               static_cast<double>(topic.is_copying ? topic.uncopied_bytes : topic.remote_bytes))});
   return table.str() + "\nThe store needs room for these copies. The objects of the sources stay.\n";
 }
 
 /// Returns the problems.
 std::vector<std::string> copy_topics(const tier_copy_arguments& arguments, const streams& to, admin_client& admin,
-                                     const std::vector<borrowing_topic>& topics) {
+                                     const std::vector<operations::borrowing_topic>& topics) {
   std::vector<std::string> problems;
   std::set<std::string> requested;
   for (const auto& topic : topics) {
-    if (auto sent = request_copy(admin, topic.name))
+    if (auto sent = operations::request_copy(admin, topic.name))
       requested.insert(topic.name);
     else
-      problems.push_back("topic '" + topic.name + "' is not copied: " + sentence_of(sent.error()));
+      problems.push_back("topic '" + topic.name + "' is not copied: " + operations::sentence_of(sent.error()));
   }
   progress shown{to.err, arguments.shows_progress};
-  auto copies = await_copies(admin, requested, arguments.stall_timeout_ms, shown);
+  auto copies = operations::await_copies(admin, requested, arguments.stall_timeout_ms, shown);
   // A leader learns of the request a moment after the controller has responded.
   for (const poll_timer timer{admin}; !copies.not_copying.empty() && timer.pause(copy_start_poll_ms);)
-    copies = await_copies(admin, requested, arguments.stall_timeout_ms, shown);
+    copies = operations::await_copies(admin, requested, arguments.stall_timeout_ms, shown);
   if (copies.is_detached)
     problems.emplace_back(
         "nothing is copied until the cluster is attached to its object store; see `troupe tier status`");
   for (const auto& topic : copies.not_copying)
-    problems.push_back(stalled_copy_text(topic.name, "a broker has not seen the request"));
+    problems.push_back(operations::stalled_copy_text(topic.name, "a broker has not seen the request"));
   for (const auto& [topic, reason] : copies.stalled)
-    problems.push_back(stalled_copy_text(topic, reason));
+    problems.push_back(operations::stalled_copy_text(topic, reason));
   for (const auto& [topic, partitions] : copies.lost)
     for (const auto& [partition, offsets] : partitions)
-      problems.push_back(lost_at_source_text(topic, partition, offsets));
+      problems.push_back(operations::lost_at_source_text(topic, partition, offsets));
   return problems;
 }
 
@@ -81,7 +83,7 @@ int run_tier_copy(const tier_copy_arguments& arguments, const streams& to, admin
     return report(to, topics.error());
   auto& text = arguments.is_json ? to.err : to.out;
   text << tier_copy_text(*topics) << std::flush;
-  if (auto allowed = topics->empty() ? result<void>{} : check_may_alter_cluster(admin); !allowed)
+  if (auto allowed = topics->empty() ? result<void>{} : operations::check_may_alter_cluster(admin); !allowed)
     return report(to, allowed.error());
   const auto copies = !arguments.is_dry_run && !topics->empty();
   if (copies && !arguments.is_confirmed && !ask_for_yes(to, admin, "Type yes to copy them: "))
@@ -90,9 +92,10 @@ int run_tier_copy(const tier_copy_arguments& arguments, const streams& to, admin
   for (const auto& problem : problems)
     report(to, problem);
   if (problems.empty())
-    text << (copies ? "Copied the objects of " + counted(topics->size(), "topic") + ".\n" : "Nothing was changed.\n");
+    text << (copies ? "Copied the objects of " + operations::counted(topics->size(), "topic") + ".\n"
+                    : "Nothing was changed.\n");
   if (arguments.is_json) {
-    const auto listed = json_array(*topics, [](const borrowing_topic& one) {
+    const auto listed = json_array(*topics, [](const operations::borrowing_topic& one) {
       return json{{"topic", one.name}, {"remote_bytes", one.remote_bytes}};
     });
     to.out << to_line(

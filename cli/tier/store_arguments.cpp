@@ -64,13 +64,13 @@ std::optional<store_choice> choose_store(const streams& to, const store_argument
 }
 
 int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
-                          const std::function<int(const opened_store&, admin_client&)>& run) {
+                          const std::function<int(const operations::opened_store&, admin_client&)>& run) {
   auto chosen = choose_store(to, store);
   if (!chosen)
     return exit_usage;
-  auto opened = open_backup_store(chosen->settings, store.cluster);
+  auto opened = operations::open_backup_store(chosen->settings, store.cluster);
   if (!opened)
-    return report(to, sentence_of(opened.error()));
+    return report(to, operations::sentence_of(opened.error()));
   if (connection.servers.empty() && connection.command_config.empty()) {
     connection.servers = chosen->servers;
     connection.command_config = chosen->command_config;

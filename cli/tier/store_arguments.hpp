@@ -26,6 +26,6 @@ std::optional<store_choice> choose_store(const streams& to, const store_argument
 
 /// Opens the store, and connects to the brokers of the --config file unless `connection` names others.
 int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
-                          const std::function<int(const opened_store&, admin_client&)>& run);
+                          const std::function<int(const operations::opened_store&, admin_client&)>& run);
 
 } // namespace troupe::command

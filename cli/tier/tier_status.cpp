@@ -33,9 +33,11 @@ struct tier_totals {
   std::string state = "ok";
 };
 
-metadata::tier_kind kind_of(const tier_partition& one) { return static_cast<metadata::tier_kind>(one.state.kind); }
+metadata::tier_kind kind_of(const admin_requests::tier_partition& one) {
+  return static_cast<metadata::tier_kind>(one.state.kind);
+}
 
-std::string tier_state_word(const tier_partition& one) {
+std::string tier_state_word(const admin_requests::tier_partition& one) {
   if (!one.problem.empty())
     return "failing";
   if (one.leader_id < 0)
@@ -67,11 +69,15 @@ result<admin_client::partition_offsets> tier_log_ends(admin_client& admin, const
   return admin.list_offsets(serving, admin_client::latest);
 }
 
-json tier_partition_json(const tier_partition& one, const admin_client::partition_offsets& ends) {
-  json line{{"partition", one.partition_index},     {"leader", one.leader_id},
-            {"kind", kind_name(kind_of(one))},      {"state", tier_state_word(one)},
-            {"start", one.state.start_offset},      {"tiered_end", one.state.end_offset},
-            {"remote_bytes", one.state.size_bytes}, {"uploaded_at_ms", one.state.uploaded_at_ms},
+json tier_partition_json(const admin_requests::tier_partition& one, const admin_client::partition_offsets& ends) {
+  json line{{"partition", one.partition_index},
+            {"leader", one.leader_id},
+            {"kind", operations::kind_name(kind_of(one))},
+            {"state", tier_state_word(one)},
+            {"start", one.state.start_offset},
+            {"tiered_end", one.state.end_offset},
+            {"remote_bytes", one.state.size_bytes},
+            {"uploaded_at_ms", one.state.uploaded_at_ms},
             {"borrowing", one.is_borrowing}};
   if (one.has_report)
     line.update(
@@ -86,28 +92,31 @@ json tier_partition_json(const tier_partition& one, const admin_client::partitio
 json tier_topic_json(const tier_topic& topic) {
   auto all = totals_of(topic);
   return {{"topic", topic.name},
-          {"kind", kind_name(all.kind)},
+          {"kind", operations::kind_name(all.kind)},
           {"state", all.state},
           {"partition_count", topic.partitions.size()},
           {"remote_bytes", all.remote_bytes},
           {"pending_bytes", all.pending_bytes},
           {"lag_ms", all.lag_ms},
-          {"borrowing", std::ranges::any_of(topic.partitions, &tier_partition::is_borrowing)}};
+          {"borrowing", std::ranges::any_of(topic.partitions, &admin_requests::tier_partition::is_borrowing)}};
 }
 
-std::string tier_size_text(std::int64_t size_bytes) { return bytes_for_people(static_cast<double>(size_bytes)); }
+std::string tier_size_text(std::int64_t size_bytes) {
+  return operations::bytes_for_people(static_cast<double>(size_bytes));
+}
 
 std::string tier_lag_text(std::int64_t lag_ms) { return std::to_string(lag_ms / 1000) + " s"; }
 
-std::string tier_topics_text(const tier_overview& overview) {
+std::string tier_topics_text(const admin_requests::tier_overview& overview) {
   if (overview.topics.empty())
     return "No topic uses the object store: set remote.storage.enable=true on a topic.\n";
   text_table table;
   table.row({"TOPIC", "KIND", "PARTITIONS", "REMOTE", "PENDING", "UPLOAD LAG", "STATE"});
   for (const auto& [name, topic] : overview.topics) {
     auto all = totals_of(topic);
-    table.row({name, kind_name(all.kind), std::to_string(topic.partitions.size()), tier_size_text(all.remote_bytes),
-               tier_size_text(all.pending_bytes), tier_lag_text(all.lag_ms), all.state});
+    table.row({name, operations::kind_name(all.kind), std::to_string(topic.partitions.size()),
+               tier_size_text(all.remote_bytes), tier_size_text(all.pending_bytes), tier_lag_text(all.lag_ms),
+               all.state});
   }
   return table.str();
 }
@@ -120,28 +129,29 @@ std::string tier_partitions_text(const tier_topic& topic, const admin_client::pa
     auto stored = [&](const std::string& text) { return kind_of(one) == metadata::tier_kind::none ? "-" : text; };
     auto reported = [&](const std::string& text) { return one.has_report ? text : "-"; };
     auto end = ends.find(partition_id{one.partition_index});
-    table.row(
-        {std::to_string(one.partition_index), kind_name(kind_of(one)), stored(std::to_string(one.state.start_offset)),
-         reported(std::to_string(one.local_start_offset)), stored(std::to_string(one.state.end_offset)),
-         end == ends.end() ? "-" : std::to_string(end->second.value()), stored(tier_size_text(one.state.size_bytes)),
-         reported(tier_size_text(one.pending_bytes)), reported(tier_lag_text(one.lag_ms)), tier_state_word(one)});
+    table.row({std::to_string(one.partition_index), operations::kind_name(kind_of(one)),
+               stored(std::to_string(one.state.start_offset)), reported(std::to_string(one.local_start_offset)),
+               stored(std::to_string(one.state.end_offset)),
+               end == ends.end() ? "-" : std::to_string(end->second.value()),
+               stored(tier_size_text(one.state.size_bytes)), reported(tier_size_text(one.pending_bytes)),
+               reported(tier_lag_text(one.lag_ms)), tier_state_word(one)});
   }
   return table.str();
 }
 
-std::vector<std::string> tier_status_problems(const tier_overview& overview) {
-  auto problems = tier_problems_of(overview);
+std::vector<std::string> tier_status_problems(const admin_requests::tier_overview& overview) {
+  auto problems = operations::tier_problems_of(overview);
   problems.insert(problems.end(), overview.unreachable.begin(), overview.unreachable.end());
   problems.insert(problems.end(), overview.warnings.begin(), overview.warnings.end());
   for (const auto& [name, topic] : overview.topics)
-    if (auto count = std::ranges::count(topic.partitions, -1, &tier_partition::leader_id); count > 0)
-      problems.push_back("topic '" + name + "' has " + counted(count, "partition") + " without a leader");
+    if (auto count = std::ranges::count(topic.partitions, -1, &admin_requests::tier_partition::leader_id); count > 0)
+      problems.push_back("topic '" + name + "' has " + operations::counted(count, "partition") + " without a leader");
   return problems;
 }
 
 /// The topics of which the store has no records, and which would come back empty. `only`: the one to consider, if any.
-result<std::vector<std::string>> topics_without_backup(admin_client& admin, const tier_overview& overview,
-                                                       const std::string& only) {
+result<std::vector<std::string>>
+topics_without_backup(admin_client& admin, const admin_requests::tier_overview& overview, const std::string& only) {
   return admin.list_topics().map([&](const std::vector<admin_client::topic_info>& topics) {
     std::vector<std::string> names;
     for (const auto& topic : topics) {
@@ -155,10 +165,11 @@ result<std::vector<std::string>> topics_without_backup(admin_client& admin, cons
   });
 }
 
-std::string tier_notes_text(const tier_overview& overview, const std::vector<std::string>& without_backup) {
+std::string tier_notes_text(const admin_requests::tier_overview& overview,
+                            const std::vector<std::string>& without_backup) {
   std::string text;
-  for (const auto& topic : borrowing_topics(overview))
-    text += "Note: " + borrowing_text(topic) + ".\n";
+  for (const auto& topic : operations::borrowing_topics(overview))
+    text += "Note: " + operations::borrowing_text(topic) + ".\n";
   if (!without_backup.empty())
     text += "Note: these topics have no backup, so a restore brings them back empty: "
             + strings::join(without_backup, ", ") + ". Set remote.storage.enable=true on those whose records matter.\n";
@@ -169,13 +180,14 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
   auto is_one = !arguments.topic.empty();
   if (auto known = is_one ? admin.describe_topic(arguments.topic) : topic_info{}; !known)
     return report(to, known.error());
-  auto overview = describe_tiers(admin, is_one ? std::optional{std::vector{arguments.topic}} : std::nullopt);
+  auto overview =
+      admin_requests::describe_tiers(admin, is_one ? std::optional{std::vector{arguments.topic}} : std::nullopt);
   if (!overview)
     return report(to, overview.error());
   auto problems = tier_status_problems(*overview);
   auto ends = is_one ? tier_log_ends(admin, overview->topics[arguments.topic]) : admin_client::partition_offsets{};
   if (!ends)
-    problems.push_back("the log ends are unknown: " + sentence_of(ends.error()));
+    problems.push_back("the log ends are unknown: " + operations::sentence_of(ends.error()));
   auto known_ends = ends.value_or(admin_client::partition_offsets{});
   auto without_backup = topics_without_backup(admin, *overview, arguments.topic);
   if (!without_backup)

@@ -13,7 +13,7 @@
 namespace troupe::command {
 namespace {
 
-struct upkeep_arguments : upkeep_choices {
+struct upkeep_arguments : operations::upkeep_choices {
   connection_arguments connection;
   store_arguments store;
   bool is_dry_run = false;
@@ -22,7 +22,7 @@ struct upkeep_arguments : upkeep_choices {
   bool is_json = false;
 };
 
-struct upkeep_command : upkeep {
+struct upkeep_command : operations::upkeep {
   const upkeep_arguments& given;
   const streams& to;
 };
@@ -30,7 +30,8 @@ struct upkeep_command : upkeep {
 /// The exit status, unless the command is to go on. Without `alters_cluster`, the change is only in the store.
 std::optional<int> end_before_change(const upkeep_command& run, int code, bool alters_cluster, bool is_empty = false) {
   run.to.out << std::flush;
-  if (auto allowed = run.given.is_dry_run && alters_cluster ? check_may_alter_cluster(run.admin) : result<void>{};
+  if (auto allowed =
+          run.given.is_dry_run && alters_cluster ? operations::check_may_alter_cluster(run.admin) : result<void>{};
       !allowed)
     return report(run.to, allowed.error());
   if (run.given.is_dry_run || is_empty) {
@@ -42,7 +43,7 @@ std::optional<int> end_before_change(const upkeep_command& run, int code, bool a
   return std::nullopt;
 }
 
-std::string repair_text(const partition_repair& repair) {
+std::string repair_text(const operations::partition_repair& repair) {
   const auto& plan = repair.plan;
   auto text = printable(repair.label() + ": " + plan.cause) + '\n';
   for (const auto& [base, end] : plan.lost)
@@ -56,14 +57,15 @@ std::string repair_text(const partition_repair& repair) {
   return text;
 }
 
-std::string cleanup_text(const cleanup_plan& plan) {
+std::string cleanup_text(const operations::cleanup_plan& plan) {
   text_table table;
   table.row({"OF", "OBJECTS", "SIZE", "WHAT"});
   for (const auto& [label, what, objects] : plan.items) {
     std::uint64_t size_bytes = 0;
     for (const auto& one : objects)
       size_bytes += one.size_bytes;
-    table.row({label, with_commas(objects.size()), bytes_for_people(static_cast<double>(size_bytes)), what});
+    table.row({label, operations::with_commas(objects.size()),
+               operations::bytes_for_people(static_cast<double>(size_bytes)), what});
   }
   return table.str()
          + "\nThese objects will be deleted, and may be the only copy of their records. `troupe restore --topic` can "
@@ -88,7 +90,7 @@ add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, 
   app->callback([arguments, run, &chosen] {
     chosen = [arguments, run](const streams& to) {
       return with_store_and_client(
-          to, arguments->store, arguments->connection, [&](const opened_store& store, admin_client& admin) {
+          to, arguments->store, arguments->connection, [&](const operations::opened_store& store, admin_client& admin) {
             auto summary = json::object();
             auto code =
                 run({{*arguments, store, admin}, *arguments, {arguments->is_json ? to.err : to.out, to.err}}, summary);
@@ -104,20 +106,20 @@ add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, 
 }
 
 int run_store_repair(const upkeep_command& run, json& summary) {
-  auto repairs = plan_repairs(run);
-  auto cluster = repairs.and_then([&](const auto&) { return plan_cluster_repair(run); });
+  auto repairs = operations::plan_repairs(run);
+  auto cluster = repairs.and_then([&](const auto&) { return operations::plan_cluster_repair(run); });
   if (!cluster)
     return report(run.to, cluster.error());
   std::vector<std::string> refusals;
   for (const auto& one : *repairs)
     if (!one.refusal.empty())
       refusals.push_back(one.label() + " cannot be repaired: " + one.refusal);
-  std::erase_if(*repairs, [](const partition_repair& one) { return !one.refusal.empty(); });
+  std::erase_if(*repairs, [](const operations::partition_repair& one) { return !one.refusal.empty(); });
   if (!cluster->refusal.empty())
     refusals.push_back(cluster->refusal);
   summary = {{"refusals", refusals}, {"claim_missing", !cluster->claim.empty()}};
-  summary["partitions"] = json_array(*repairs, [](const partition_repair& one) {
-    auto lost = json_array(one.plan.lost, [](const offset_range& range) {
+  summary["partitions"] = json_array(*repairs, [](const operations::partition_repair& one) {
+    auto lost = json_array(one.plan.lost, [](const operations::offset_range& range) {
       return json{{"from", range.base.value()}, {"until", range.end.value()}};
     });
     return json{
@@ -141,22 +143,22 @@ int run_store_repair(const upkeep_command& run, json& summary) {
     return *early;
   std::size_t count = 0;
   for (const auto& one : *repairs)
-    if (auto done = carry_out_repair(run, one))
+    if (auto done = operations::carry_out_repair(run, one))
       summary["repaired"] = ++count;
     else
-      report(run.to, one.label() + " is not repaired: " + sentence_of(done.error()));
-  run.to.out << "Repaired " << counted(count, "partition") << ".\n";
+      report(run.to, one.label() + " is not repaired: " + operations::sentence_of(done.error()));
+  run.to.out << "Repaired " << operations::counted(count, "partition") << ".\n";
   if (count < repairs->size())
     return exit_failed;
-  auto claimed = cluster->claim.empty() ? result<void>{} : repair_claim(run);
-  return claimed ? code : report(run.to, "the claim is not written: " + sentence_of(claimed.error()));
+  auto claimed = cluster->claim.empty() ? result<void>{} : operations::repair_claim(run);
+  return claimed ? code : report(run.to, "the claim is not written: " + operations::sentence_of(claimed.error()));
 }
 
 int run_store_cleanup(const upkeep_command& run, json& summary) {
-  auto plan = plan_cleanup(run);
+  auto plan = operations::plan_cleanup(run);
   if (!plan)
     return report(run.to, plan.error());
-  auto items = json_array(plan->items, [](const cleanup_item& item) {
+  auto items = json_array(plan->items, [](const operations::cleanup_item& item) {
     return json{{"of", item.label},
                 {"what", item.what},
                 {"objects", json_array(item.objects, [](const auto& one) { return one.key; })}};
@@ -169,41 +171,41 @@ int run_store_cleanup(const upkeep_command& run, json& summary) {
   if (auto early = plan->items.empty() ? code : end_before_change(run, code, false))
     return *early;
   std::size_t count = 0;
-  auto done = carry_out_cleanup(run, *plan, count);
+  auto done = operations::carry_out_cleanup(run, *plan, count);
   summary["removed"] = count;
   if (!done)
-    return report(run.to, sentence_of(done.error()));
-  run.to.out << "Removed " << counted(count, "object") << ".\n";
+    return report(run.to, operations::sentence_of(done.error()));
+  run.to.out << "Removed " << operations::counted(count, "object") << ".\n";
   return code;
 }
 
 int run_attachment(const upkeep_command& run, json& summary) {
   const auto keep = run.given.keep;
-  auto plan = plan_attachment(run);
+  auto plan = operations::plan_attachment(run);
   if (!plan)
-    return report(run.to, sentence_of(plan.error()));
+    return report(run.to, operations::sentence_of(plan.error()));
   summary = attachment_json(*plan);
   summary["dry_run"] = run.given.is_dry_run;
   run.to.out << attachment_text(*plan, keep) << std::flush;
   if (!plan->needs_choice())
     return exit_done;
-  if (keep == kept_history::undecided && !run.given.is_dry_run)
+  if (keep == operations::kept_history::undecided && !run.given.is_dry_run)
     return report_usage(run.to, error{errc::invalid_argument, "choose with --keep disks or --keep store"});
   auto code = int{exit_done};
   for (const auto& blocker : plan->blockers())
     code = report(run.to, blocker);
-  if (code != exit_done && keep != kept_history::additions)
+  if (code != exit_done && keep != operations::kept_history::additions)
     return code;
   if (auto early = end_before_change(run, code, true))
     return *early;
   auto done = [&] {
     progress shown{run.to.err, false};
-    return attach(run, *plan, shown);
+    return operations::attach(run, *plan, shown);
   }();
   if (!done)
-    return report(run.to, sentence_of(done.error()) + "; the same command continues");
+    return report(run.to, operations::sentence_of(done.error()) + "; the same command continues");
   if (done->rewound_offsets > 0)
-    run.to.out << "Moved back " << counted(done->rewound_offsets, "group offset")
+    run.to.out << "Moved back " << operations::counted(done->rewound_offsets, "group offset")
                << " that the cluster has no records for.\n";
   summary["detached"] = !done->is_attached;
   run.to.out
@@ -213,7 +215,7 @@ int run_attachment(const upkeep_command& run, json& summary) {
   return code;
 }
 
-std::string ownership_text(const ownership_plan& plan) {
+std::string ownership_text(const operations::ownership_plan& plan) {
   if (plan.accepted.empty())
     return plan.refusals.empty() ? "No topic uses the objects of a source.\n" : "";
   text_table table;
@@ -227,7 +229,7 @@ std::string ownership_text(const ownership_plan& plan) {
 }
 
 int run_ownership(const upkeep_command& run, json& summary) {
-  auto plan = plan_ownership(run, run.given.is_forced);
+  auto plan = operations::plan_ownership(run, run.given.is_forced);
   if (!plan)
     return plan.error() == errc::invalid_argument ? report_usage(run.to, plan.error()) : report(run.to, plan.error());
   summary = {{"folders", plan->accepted}, {"refusals", plan->refusals}, {"changed", 0}};
@@ -237,16 +239,16 @@ int run_ownership(const upkeep_command& run, json& summary) {
     code = report(run.to, refusal);
   if (auto early = end_before_change(run, code, !plan->accepted.empty(), plan->accepted.empty()))
     return *early;
-  if (auto now = run.given.is_confirmed ? plan : plan_ownership(run, run.given.is_forced);
+  if (auto now = run.given.is_confirmed ? plan : operations::plan_ownership(run, run.given.is_forced);
       !now || now->accepted != plan->accepted)
     return report(run.to, "nothing was changed, because the checks no longer give that result; run the command again");
   std::size_t count = 0;
   for (const auto& [name, folders] : plan->accepted)
-    if (auto set = take_ownership(run.admin, name))
+    if (auto set = operations::take_ownership(run.admin, name))
       summary["changed"] = ++count;
     else
-      code = report(run.to, "topic '" + name + "' does not own its objects: " + sentence_of(set.error()));
-  run.to.out << "Set " << metadata::delete_restored_key << "=true on " << counted(count, "topic") << ".\n";
+      code = report(run.to, "topic '" + name + "' does not own its objects: " + operations::sentence_of(set.error()));
+  run.to.out << "Set " << metadata::delete_restored_key << "=true on " << operations::counted(count, "topic") << ".\n";
   return code;
 }
 
@@ -259,8 +261,8 @@ void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
                      "a source that is gone for good. Refuses a source from which another topic still borrows.",
                      run_ownership, "--topic orders", owner)
       ->add_flag("--force", owner->is_forced,
-                 "Accept a source whose newest snapshot is less than " + std::to_string(source_silence_minutes)
-                     + " minutes old");
+                 "Accept a source whose newest snapshot is less than "
+                     + std::to_string(operations::source_silence_minutes) + " minutes old");
   auto choice = std::make_shared<upkeep_arguments>();
   auto* attach =
       add_upkeep_command(tier, chosen, "attach",
@@ -285,14 +287,17 @@ void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
                      run_store_cleanup);
 }
 
-CLI::Option* add_keep_option(CLI::App& app, kept_history& keep) {
-  auto take = [&keep](const std::string& word) { keep = word == "disks" ? kept_history::disks : kept_history::store; };
+CLI::Option* add_keep_option(CLI::App& app, operations::kept_history& keep) {
+  auto take = [&keep](const std::string& word) {
+    keep = word == "disks" ? operations::kept_history::disks : operations::kept_history::store;
+  };
   return app
       .add_option_function<std::string>("--keep", take, "Whose history goes on if the object store has another one")
       ->transform(CLI::IsMember({"disks", "store"}, CLI::ignore_case));
 }
 
-int attach_to_store(const streams& to, const opened_store& store, admin_client& admin, kept_history keep) {
+int attach_to_store(const streams& to, const operations::opened_store& store, admin_client& admin,
+                    operations::kept_history keep) {
   upkeep_arguments arguments;
   arguments.keep = keep;
   arguments.is_confirmed = true;

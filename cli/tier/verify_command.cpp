@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t unreferenced_shown_max = 10;
 
-struct verify_arguments : verify_choices {
+struct verify_arguments : operations::verify_choices {
   store_arguments store;
   bool is_json = false;
   bool shows_progress = false;
@@ -26,7 +26,7 @@ struct verified_totals {
   std::int64_t size_bytes = 0;
 };
 
-verified_totals verified_in(const verification& all, const std::string& cluster) {
+verified_totals verified_in(const operations::verification& all, const std::string& cluster) {
   verified_totals sum;
   for (const auto& one : all.partitions)
     if (one.cluster == cluster)
@@ -34,7 +34,7 @@ verified_totals verified_in(const verification& all, const std::string& cluster)
   return sum;
 }
 
-json verification_json(const verification& all, bool is_full) {
+json verification_json(const operations::verification& all, bool is_full) {
   auto damage = json::array();
   for (const auto& partition : all.partitions)
     for (const auto& one : partition.found.damage)
@@ -46,7 +46,7 @@ json verification_json(const verification& all, bool is_full) {
                         {"first_offset", one.base.value()},
                         {"end_offset", one.end.value()},
                         {"message", one.message}});
-  auto clusters = json_array(all.clusters, [&](const stored_cluster& one) {
+  auto clusters = json_array(all.clusters, [&](const operations::stored_cluster& one) {
     auto sum = verified_in(all, one.id);
     return json{{"cluster", one.id},
                 {"snapshot_at_ms", one.snapshot_at.value()},
@@ -73,20 +73,21 @@ json verification_json(const verification& all, bool is_full) {
 
 void print_objects(const streams& to, const tier::listing& objects, const char* noun, const char* explanation) {
   if (!objects.empty())
-    to.out << counted(objects.size(), noun) << explanation;
+    to.out << operations::counted(objects.size(), noun) << explanation;
   for (std::size_t i = 0; i < std::min(objects.size(), unreferenced_shown_max); ++i)
     to.out << "  " << printable(objects[i].key) << '\n';
   if (objects.size() > unreferenced_shown_max)
     to.out << "  ... (--json lists all)\n";
 }
 
-void print_verification(const streams& to, const verification& all, bool is_full) {
+void print_verification(const streams& to, const operations::verification& all, bool is_full) {
   text_table table;
   table.row({"CLUSTER", "SNAPSHOT", "PARTITIONS", "DATA OBJECTS", "SIZE"});
   for (const auto& one : all.clusters) {
     auto sum = verified_in(all, one.id);
-    table.row({one.id, utc_text(one.snapshot_at), with_commas(sum.partitions), with_commas(sum.objects),
-               bytes_for_people(static_cast<double>(sum.size_bytes))});
+    table.row({one.id, operations::utc_text(one.snapshot_at), operations::with_commas(sum.partitions),
+               operations::with_commas(sum.objects),
+               operations::bytes_for_people(static_cast<double>(sum.size_bytes))});
   }
   to.out << table.str();
   const std::set<objects::listed_object> unknown{all.unknown.begin(), all.unknown.end()};
@@ -108,7 +109,7 @@ void print_verification(const streams& to, const verification& all, bool is_full
     report(to, problem);
   for (const auto& partition : all.partitions)
     for (const auto& one : partition.found.damage)
-      report(to, partition_label(partition.topic->name, partition.number)
+      report(to, operations::partition_label(partition.topic->name, partition.number)
                      + (one.base == no_offset ? ""
                                               : ", offsets " + std::to_string(one.base.value()) + " to "
                                                     + std::to_string(one.end.value() - 1))
@@ -123,12 +124,13 @@ int run_verify(const verify_arguments& arguments, const streams& to) {
   auto chosen = choose_store(to, arguments.store);
   if (!chosen)
     return exit_usage;
-  auto all = open_backup_store(chosen->settings, arguments.store.cluster).and_then([&](const opened_store& store) {
-    progress shown{to.err, arguments.shows_progress};
-    return verify_store(store, arguments, shown);
-  });
+  auto all = operations::open_backup_store(chosen->settings, arguments.store.cluster)
+                 .and_then([&](const operations::opened_store& store) {
+                   progress shown{to.err, arguments.shows_progress};
+                   return operations::verify_store(store, arguments, shown);
+                 });
   if (!all)
-    return report(to, sentence_of(all.error()));
+    return report(to, operations::sentence_of(all.error()));
   if (arguments.is_json)
     to.out << to_line(verification_json(*all, arguments.is_full));
   else

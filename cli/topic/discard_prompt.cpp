@@ -5,8 +5,9 @@
 
 namespace troupe::command {
 
-bool discard_prompt::allows(const streams& to, const std::function<discard_list()>& find, admin_client* cluster) const {
-  auto warnings = is_json ? discard_list{} : find();
+bool discard_prompt::allows(const streams& to, const std::function<operations::discard_list()>& find,
+                            admin_client* cluster) const {
+  auto warnings = is_json ? operations::discard_list{} : find();
   for (const auto& warning : warnings)
     to.err << "warning: " << printable(warning) << '\n';
   const std::string question = "Type yes to continue: ";
@@ -19,11 +20,11 @@ bool discard_prompt::allows(const streams& to, const std::function<discard_list(
 
 bool discard_prompt::allows(const streams& to, admin_client& client, const admin_client::resource& of,
                             const admin_client::config_changes& changes) const {
-  auto find = [&] { return valid_config_discards(client, of, changes); };
+  auto find = [&] { return operations::valid_config_discards(client, of, changes); };
   return allows(to, find, &client);
 }
 
-json discard_prompt::preview(admin_client& client, const std::function<discard_list()>& find) const {
+json discard_prompt::preview(admin_client& client, const std::function<operations::discard_list()>& find) const {
   if (!is_json || !is_dry_run)
     return json::object();
   return {{"cluster_id", cluster_id_of(client)}, {"warnings", find()}};

@@ -14,12 +14,13 @@ struct discard_prompt {
 
   /// Prints the warnings to standard error. False, after an error message, if the user declines. It asks only in the
   /// foreground of a terminal with no stream redirected, because released scripts run these commands without --yes.
-  bool allows(const streams& to, const std::function<discard_list()>& find, admin_client* cluster = nullptr) const;
+  bool allows(const streams& to, const std::function<operations::discard_list()>& find,
+              admin_client* cluster = nullptr) const;
   /// The same for configs. Changes that the cluster will refuse get no warning.
   bool allows(const streams& to, admin_client& client, const admin_client::resource& of,
               const admin_client::config_changes& changes) const;
   /// The members that a dry run adds to its JSON.
-  json preview(admin_client& client, const std::function<discard_list()>& find) const;
+  json preview(admin_client& client, const std::function<operations::discard_list()>& find) const;
 };
 
 void add_discard_confirmation(CLI::App& app, bool& is_confirmed);

@@ -16,7 +16,7 @@ result<admin_client::outcomes> alter_topic(const topic_arguments& arguments, adm
   if (!changes.empty())
     altered = client.alter_configs({.name = name}, changes, arguments.only_validates);
   if (altered && altered->ok() && arguments.partitions >= 0)
-    altered = add_partitions(client, name, arguments.partitions, arguments.only_validates);
+    altered = operations::add_partitions(client, name, arguments.partitions, arguments.only_validates);
   return altered.map([](const auto& one) { return admin_client::outcomes{one}; });
 }
 
@@ -33,9 +33,9 @@ int alter_topics(const topic_arguments& arguments, const streams& to, admin_clie
   int code = exit_done;
   for (const auto& name : std::set<std::string>(arguments.names.begin(), arguments.names.end())) {
     auto discards = [&] {
-      auto all = valid_config_discards(client, {.name = name}, *changes);
+      auto all = operations::valid_config_discards(client, {.name = name}, *changes);
       if (arguments.partitions > 0)
-        std::ranges::move(partition_discards(client, name, arguments.partitions), std::back_inserter(all));
+        std::ranges::move(operations::partition_discards(client, name, arguments.partitions), std::back_inserter(all));
       return all;
     };
     auto preview = [&](const std::string&) { return arguments.prompt().preview(client, discards); };

@@ -21,7 +21,7 @@ void warn_of_two_replicas(const streams& to, admin_client& client, const std::st
   auto topic = client.describe_topic(name);
   if (!topic || topic->partitions.empty() || topic->partitions.front().replicas.size() != 2)
     return;
-  if (auto configs = client.describe_configs({.name = name}); configs && required_in_sync(*configs, 2) == 2)
+  if (auto configs = client.describe_configs({.name = name}); configs && operations::required_in_sync(*configs, 2) == 2)
     report(to, "warning: with 2 replicas, acks=all writes stop while either is down, because min.insync.replicas (by "
                "default a majority) requires both; use 3 replicas or -o min.insync.replicas=1");
 }
@@ -40,7 +40,7 @@ int create_topics(const topic_arguments& arguments, const streams& to, admin_cli
   auto code = report_changes(arguments, to, created, arguments.only_validates ? "would create topic" : "created topic",
                              wire::error_code::topic_already_exists);
   if (code == exit_done && !arguments.is_json)
-    for (const auto& warning : new_topic_warnings(*settings))
+    for (const auto& warning : operations::new_topic_warnings(*settings))
       to.err << "warning: " << warning << '\n';
   if (created && !arguments.only_validates)
     if (auto first = std::ranges::find_if(*created, &admin_client::outcome::ok); first != created->end())
@@ -48,12 +48,13 @@ int create_topics(const topic_arguments& arguments, const streams& to, admin_cli
   return code;
 }
 
-discard_list deletion_warnings(const admin_client& client, const std::vector<std::string>& names) {
-  discard_list warnings;
-  for (std::size_t i = 0; i < std::min(names.size(), counted_topics_max); ++i)
-    std::ranges::move(topic_discards(client, names[i]), std::back_inserter(warnings));
-  if (names.size() > counted_topics_max)
-    warnings.push_back("The records of " + counted(names.size() - counted_topics_max, "more topic")
+operations::discard_list deletion_warnings(const admin_client& client, const std::vector<std::string>& names) {
+  operations::discard_list warnings;
+  for (std::size_t i = 0; i < std::min(names.size(), operations::counted_topics_max); ++i)
+    std::ranges::move(operations::topic_discards(client, names[i]), std::back_inserter(warnings));
+  if (names.size() > operations::counted_topics_max)
+    warnings.push_back("The records of "
+                       + operations::counted(names.size() - operations::counted_topics_max, "more topic")
                        + " were not counted.");
   return warnings;
 }
@@ -70,10 +71,10 @@ int delete_topics(const topic_arguments& arguments, const streams& to, admin_cli
   if (!arguments.only_validates)
     return report_changes(arguments, to, client.delete_topics(arguments.names), "deleted topic", missing);
   auto preview = [&](const std::string& name) {
-    return arguments.prompt().preview(client, [&] { return topic_discards(client, name); });
+    return arguments.prompt().preview(client, [&] { return operations::topic_discards(client, name); });
   };
-  return report_changes(arguments, to, expected_topic_deletions(client, arguments.names), "would delete topic", missing,
-                        preview);
+  return report_changes(arguments, to, operations::expected_topic_deletions(client, arguments.names),
+                        "would delete topic", missing, preview);
 }
 
 using topic_subcommand = client_command<topic_arguments>;

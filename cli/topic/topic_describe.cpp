@@ -30,13 +30,13 @@ struct topic_description {
   offset_map end;   ///< of those whose leader knows the high watermark
   /// Nothing: the node does not tell.
   std::optional<std::vector<admin_client::config_entry>> options;
-  std::vector<tier_partition> tiers;            ///< empty unless the topic is tiered and the node tells
-  std::optional<wire::described_mirror> mirror; ///< nothing if the topic is writable, or the node does not tell
-  std::map<partition_id, std::string> waiting;  ///< why partitions have no leader
+  std::vector<admin_requests::tier_partition> tiers; ///< empty unless the topic is tiered and the node tells
+  std::optional<wire::described_mirror> mirror;      ///< nothing if the topic is writable, or the node does not tell
+  std::map<partition_id, std::string> waiting;       ///< why partitions have no leader
 };
 
-const tier_partition* tier_of(partition_id partition, const topic_description& about) {
-  auto found = std::ranges::find(about.tiers, partition.value(), &tier_partition::partition_index);
+const admin_requests::tier_partition* tier_of(partition_id partition, const topic_description& about) {
+  auto found = std::ranges::find(about.tiers, partition.value(), &admin_requests::tier_partition::partition_index);
   return found != about.tiers.end() && found->has_report ? &*found : nullptr;
 }
 
@@ -90,7 +90,7 @@ std::string offsets_text(partition_id of, const topic_description& about) {
   return std::to_string(about.first.at(of).value()) + " to " + std::to_string(about.end.at(of).value());
 }
 
-std::string tiered_offsets_text(const tier_partition* tier) {
+std::string tiered_offsets_text(const admin_requests::tier_partition* tier) {
   return tier ? "  local from " + std::to_string(tier->local_start_offset) + "  tiered to "
                     + std::to_string(tier->state.end_offset)
               : "";
@@ -129,7 +129,7 @@ result<offset_map> look_at_ends(admin_client& client, const topic_info& topic,
                                 const std::vector<admin_client::config_entry>& options) {
   auto enough = topic;
   auto lacking = std::erase_if(enough.partitions, [&](const partition_info& partition) {
-    return partition.in_sync.size() < required_in_sync(options, partition.replicas.size());
+    return partition.in_sync.size() < operations::required_in_sync(options, partition.replicas.size());
   });
   if (lacking == 0)
     return client.list_offsets(topic, admin_client::latest);
@@ -160,7 +160,7 @@ result<topic_description> look_at(admin_client& client, const std::string& name,
     return fail(std::move(topic));
   about.topic = *topic;
   if (std::erase_if(topic->partitions, [](auto& p) { return p.leader < 0; }) > 0)
-    about.waiting = explain_waiting(client, name);
+    about.waiting = operations::explain_waiting(client, name);
   auto first = client.list_offsets(*topic, admin_client::earliest);
   if (!first)
     return fail(std::move(first));
@@ -179,7 +179,7 @@ result<topic_description> look_at(admin_client& client, const std::string& name,
     return one.name == "remote.storage.enable" && metadata::to_flag(one.value.value_or(""));
   };
   if (about.options && std::ranges::any_of(*about.options, is_tiering))
-    if (auto tiers = describe_tiers(client, std::vector{name}))
+    if (auto tiers = admin_requests::describe_tiers(client, std::vector{name}))
       about.tiers = std::move(tiers->topics[name].partitions);
   about.mirror = look_at_mirror(client, about.topic);
   return about;

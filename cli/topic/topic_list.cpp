@@ -28,8 +28,8 @@ replica_sizes largest_replicas(admin_client& client) {
 }
 
 json topic_details(const topic_info& topic, const replica_sizes::mapped_type& sizes) {
-  cluster_status status;
-  count_topics({topic}, status);
+  operations::cluster_status status;
+  operations::count_topics({topic}, status);
   std::int64_t total = 0;
   for (const auto& [partition, size] : sizes)
     total += size;
@@ -59,7 +59,7 @@ result<std::vector<topic_info>> matching_topics(const topic_arguments& arguments
 } // namespace
 
 int list_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
-  auto topics = arguments.is_detailed ? list_established_replicas(client) : client.list_topics();
+  auto topics = arguments.is_detailed ? admin_requests::list_established_replicas(client) : client.list_topics();
   if (!topics)
     return report(to, topics.error());
   if (topics = matching_topics(arguments, std::move(*topics)); !topics)
@@ -85,7 +85,7 @@ int list_topics(const topic_arguments& arguments, const streams& to, admin_clien
     else if (arguments.is_detailed)
       table.row({topic.name, line["partitions"].dump(), line["replicas"].dump(), line["under_replicated"].dump(),
                  line["leaderless"].dump(),
-                 line["size_bytes"].is_null() ? "-" : bytes_for_people(line["size_bytes"].get<double>())});
+                 line["size_bytes"].is_null() ? "-" : operations::bytes_for_people(line["size_bytes"].get<double>())});
     else
       to.out << topic.name << '\n';
   }

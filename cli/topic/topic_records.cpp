@@ -21,7 +21,7 @@ struct topic_offsets {
 };
 
 result<topic_offsets> offsets_of(admin_client& client, const topic_info& topic,
-                                 const std::optional<start_point>& where) {
+                                 const std::optional<admin_requests::start_point>& where) {
   topic_offsets found;
   auto ask = [&](offset_map& into, timestamp_ms time) -> result<void> {
     auto offsets = client.list_offsets(topic, time);
@@ -36,7 +36,7 @@ result<topic_offsets> offsets_of(admin_client& client, const topic_info& topic,
   if (!asked)
     return fail(std::move(asked));
   if (where) {
-    auto at = resolve_start(client, topic, *where);
+    auto at = admin_requests::resolve_start(client, topic, *where);
     if (!at)
       return fail(std::move(at));
     found.at = std::move(*at);
@@ -84,22 +84,23 @@ int report_deletion(const topic_arguments& arguments, const streams& to, const a
   return about.ok() ? exit_done : exit_failed;
 }
 
-int delete_records_of(const topic_info& topic, const topic_arguments& arguments, const start_point& where,
-                      const streams& to, admin_client& client) {
+int delete_records_of(const topic_info& topic, const topic_arguments& arguments,
+                      const admin_requests::start_point& where, const streams& to, admin_client& client) {
   int code = exit_done;
-  auto before = deletion_offsets(client, topic, where);
-  if (!before && where.where == start_point::kind::end && !arguments.only_validates
+  auto before = operations::deletion_offsets(client, topic, where);
+  if (!before && where.where == admin_requests::start_point::kind::end && !arguments.only_validates
       && before.error().detail.find(wire::name(wire::error_code::offset_not_available)) != std::string::npos) {
     code = report(to, before.error());
     report(to, "deleting the records that are known to be committed; repeat the command for the rest");
-    before = resolve_start(client, topic, {start_point::kind::at_offset, no_offset.value()});
+    before =
+        admin_requests::resolve_start(client, topic, {admin_requests::start_point::kind::at_offset, no_offset.value()});
   }
   if (!before)
     return report(to, before.error());
-  auto discards = [&] { return record_discards(client, topic, *before); };
+  auto discards = [&] { return operations::record_discards(client, topic, *before); };
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
-  auto deleted = delete_records_before(client, topic, *before, arguments.only_validates);
+  auto deleted = operations::delete_records_before(client, topic, *before, arguments.only_validates);
   if (!deleted)
     return report(to, deleted.error());
   const auto preview = arguments.prompt().preview(client, discards);
@@ -111,7 +112,7 @@ int delete_records_of(const topic_info& topic, const topic_arguments& arguments,
 } // namespace
 
 int show_offsets(const topic_arguments& arguments, const streams& to, admin_client& client) {
-  std::optional<start_point> where;
+  std::optional<admin_requests::start_point> where;
   if (!arguments.where.empty()) {
     auto parsed = read_start(to, arguments.where);
     if (!parsed)
@@ -148,7 +149,7 @@ int delete_records(const topic_arguments& arguments, const streams& to, admin_cl
   auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
-  if (!time_unit_warning(arguments.where).empty() && where->number > wall_time().value())
+  if (!time_unit_warning(arguments.where).empty() && where->number > operations::wall_time().value())
     return report_usage(
         to, {errc::invalid_argument, "that time is in the future: to delete every record, use --before end"});
   if (refuses_internal(arguments, to))

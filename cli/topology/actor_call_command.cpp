@@ -67,8 +67,8 @@ int tell_actor(const actor_call_arguments& arguments, const streams& to, admin_c
 /// Returns how many it has printed.
 result<std::size_t> print_open_windows(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
   const auto limit = arguments.read.limit;
-  auto windows = read_open_windows(admin, arguments.name, arguments.key,
-                                   {{}, arguments.read.instance, limit + 1, arguments.timeout()});
+  auto windows = application_support::read_open_windows(admin, arguments.name, arguments.key,
+                                                        {{}, arguments.read.instance, limit + 1, arguments.timeout()});
   if (!windows)
     return fail(std::move(windows));
   if (windows->size() > limit) {
@@ -82,8 +82,8 @@ result<std::size_t> print_open_windows(const actor_call_arguments& arguments, co
     if (arguments.is_json)
       to.out << to_line(std::move(line));
     else
-      to.out << printable(window.key) << '\t' << utc_text(timestamp_ms{window.start_ms}) << '\t'
-             << utc_text(timestamp_ms{window.end_ms}) << '\t' << printable(window.value) << '\n';
+      to.out << printable(window.key) << '\t' << operations::utc_text(timestamp_ms{window.start_ms}) << '\t'
+             << operations::utc_text(timestamp_ms{window.end_ms}) << '\t' << printable(window.value) << '\n';
   }
   return windows->size();
 }

@@ -37,7 +37,7 @@ struct actor_arguments {
 result<std::map<std::int32_t, std::int64_t>> instance_lags(admin_client& admin,
                                                            const metadata::actor_definition& actor) {
   if (actor.is_queue())
-    return queue_lag(admin, actor.name);
+    return admin_requests::queue_lag(admin, actor.name);
   auto committed = admin.committed_offsets(actor.name);
   if (!committed)
     return fail(std::move(committed));
@@ -105,7 +105,9 @@ std::string time_table(const json& instances) {
       table.row({"INSTANCE", "TIMERS", "WATERMARK-MS", "LATE-RECORDS", "WATERMARK", "WAITS-FOR"});
     table.row({status_cell(one["instance"]), status_cell(one["timers"]), status_cell(watermark),
                status_cell(one["late_records"]),
-               watermark.is_null() || watermark == 0 ? "-" : utc_text(timestamp_ms{watermark.get<std::int64_t>()}),
+               watermark.is_null() || watermark == 0
+                   ? "-"
+                   : operations::utc_text(timestamp_ms{watermark.get<std::int64_t>()}),
                status_cell(one["waits_for"])});
   }
   return table.empty() ? "" : '\n' + table.str();
@@ -137,8 +139,8 @@ std::string instance_notes(const json& instances) {
 }
 
 int show_actors(const actor_arguments& arguments, const streams& to, admin_client& admin) {
-  auto actors = list_actors(admin);
-  auto workers = actors.and_then([&](auto&) { return list_workers(admin); });
+  auto actors = admin_requests::list_actors(admin);
+  auto workers = actors.and_then([&](auto&) { return admin_requests::list_workers(admin); });
   if (!workers)
     return report(to, workers.error());
   auto all = json::array();
@@ -152,17 +154,18 @@ int show_actors(const actor_arguments& arguments, const streams& to, admin_clien
 }
 
 int show_actor(const actor_arguments& arguments, const streams& to, admin_client& admin) {
-  auto actor = find_actor(admin, arguments.name);
-  auto workers = actor.and_then([&](auto&) { return list_workers(admin); });
+  auto actor = admin_requests::find_actor(admin, arguments.name);
+  auto workers = actor.and_then([&](auto&) { return admin_requests::list_workers(admin); });
   if (!workers)
     return report(to, workers.error());
   auto status = actor_status(admin, *actor, *workers);
-  const auto waiting =
-      status["lag"].is_null() ? fail(errc::busy, "its offsets cannot be read") : count_waiting_letters(admin, *actor);
+  const auto waiting = status["lag"].is_null() ? fail(errc::busy, "its offsets cannot be read")
+                                               : application_support::count_waiting_letters(admin, *actor);
   const auto letters = waiting.value_or(0);
-  const auto is_unknown = !waiting && !actor->dead_letter_topic.empty() && is_unavailable(waiting.error());
+  const auto is_unknown =
+      !waiting && !actor->dead_letter_topic.empty() && admin_requests::is_unavailable(waiting.error());
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
-  const auto problems = actor_obstacles(*actor, *workers, describe_full_disks(admin));
+  const auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
   status["problems"] = problems;
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
@@ -177,8 +180,9 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
     to.out << status_table(json::array({status})) << '\n'
            << configs.str() << '\n'
            << status_table(status["instances"]) << time_table(status["instances"])
-           << open_call_table(status["instances"], wall_ms_of(admin)) << instance_notes(status["instances"])
-           << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
+           << open_call_table(status["instances"], admin_requests::wall_ms_of(admin))
+           << instance_notes(status["instances"]) << (status["standbys"].empty() ? "" : "\n")
+           << status_table(status["standbys"]);
   if (!problems.empty() && !arguments.is_json)
     to.out << "\nproblem: " << strings::join(problems, "\nproblem: ") << '\n';
   if (is_unknown && !arguments.is_json)
@@ -188,9 +192,9 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   return exit_done;
 }
 
-template <actor_control Control>
+template <admin_requests::actor_control Control>
 int request_control(const actor_arguments& arguments, const streams& to, admin_client& admin) {
-  auto done = control_actor(admin, arguments.name, Control, arguments.is_dry_run);
+  auto done = admin_requests::control_actor(admin, arguments.name, Control, arguments.is_dry_run);
   if (!done)
     return report(to, done.error());
   std::string verb = std::array{"pause", "resume", "restart"}[static_cast<std::size_t>(Control)];
@@ -217,10 +221,10 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   };
   add("describe", "Show an actor's definition and each of its instances.", show_actor);
   add("pause", "Make an actor commit and stop handling records until it is resumed.",
-      request_control<actor_control::pause>);
-  add("resume", "Continue a paused actor from its commits.", request_control<actor_control::resume>);
+      request_control<admin_requests::actor_control::pause>);
+  add("resume", "Continue a paused actor from its commits.", request_control<admin_requests::actor_control::resume>);
   add("restart", "Restart every instance of an actor from its commits, failed ones too.",
-      request_control<actor_control::restart>);
+      request_control<admin_requests::actor_control::restart>);
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
   add_actor_delete_command(*actor, chosen);

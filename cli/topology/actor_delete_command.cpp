@@ -18,7 +18,7 @@ struct actor_delete_arguments {
   std::string name;
 };
 
-std::vector<std::string> deletion_notes(const actor_deletion& plan) {
+std::vector<std::string> deletion_notes(const operations::actor_deletion& plan) {
   std::vector<std::string> notes{"if a topology file or the Helm chart's `topology` declares it, remove it there, or "
                                  "the next `troupe apply` or `helm upgrade` creates it again"};
   if (!plan.deletes_state)
@@ -27,7 +27,7 @@ std::vector<std::string> deletion_notes(const actor_deletion& plan) {
   return notes;
 }
 
-void show_deletion_plan(const streams& to, const actor_deletion& plan) {
+void show_deletion_plan(const streams& to, const operations::actor_deletion& plan) {
   const std::string verb = plan.deletes_state ? "delete" : "keep";
   const std::string mark = plan.deletes_state ? "  [DISCARDS DATA]" : "";
   to.out << "delete actor " << plan.actor.name << '\n';
@@ -41,7 +41,7 @@ void show_deletion_plan(const streams& to, const actor_deletion& plan) {
 }
 
 int delete_one_actor(const actor_delete_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto plan = plan_actor_deletion(admin, arguments.name, arguments.deletes_state);
+  const auto plan = operations::plan_actor_deletion(admin, arguments.name, arguments.deletes_state);
   if (!plan)
     return report(to, plan.error());
   if (!arguments.is_json)
@@ -49,7 +49,9 @@ int delete_one_actor(const actor_delete_arguments& arguments, const streams& to,
   if (!arguments.is_dry_run && !arguments.is_confirmed
       && !ask_for_yes(to, admin, "Type yes to delete actor '" + arguments.name + "': "))
     return report(to, "nothing was changed: confirm the deletion on a terminal or with --yes");
-  if (auto done = arguments.is_dry_run ? check_may_delete_actor(admin, *plan) : run_actor_deletion(admin, *plan); !done)
+  if (auto done = arguments.is_dry_run ? operations::check_may_delete_actor(admin, *plan)
+                                       : operations::run_actor_deletion(admin, *plan);
+      !done)
     return report(to, done.error());
   if (arguments.is_json)
     to.out << to_line(json{{"name", arguments.name},

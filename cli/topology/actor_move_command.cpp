@@ -58,9 +58,11 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
   auto choices = rescale_choices_of(arguments);
   if (!choices)
     return report_usage(to, choices.error());
-  auto done = rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
+  auto done = application_support::rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
   if (done && arguments.only_shows)
-    done = check_may_change_actor(admin, actor_change::rescale, arguments.name).map([&] { return *done; });
+    done = operations::check_may_change_actor(admin, operations::actor_change::rescale, arguments.name).map([&] {
+      return *done;
+    });
   if (!done)
     return report(to, done.error());
   if (arguments.is_json)
@@ -85,11 +87,12 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
 }
 
 int rename_actor_state(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
-  auto stays_paused = rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
+  auto stays_paused =
+      application_support::rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
   if (stays_paused && arguments.only_shows)
-    stays_paused = check_may_change_actor(admin, actor_change::rename, arguments.name, arguments.new_name).map([&] {
-      return *stays_paused;
-    });
+    stays_paused =
+        operations::check_may_change_actor(admin, operations::actor_change::rename, arguments.name, arguments.new_name)
+            .map([&] { return *stays_paused; });
   if (!stays_paused)
     return report(to, stays_paused.error());
   if (arguments.is_json)
@@ -106,7 +109,7 @@ int rename_actor_state(const actor_move_arguments& arguments, const streams& to,
 /// -1 if the actor does not use event time.
 std::int64_t watermark_of_actor(admin_client& admin, const std::string& name) {
   std::int64_t latest_ms = -1;
-  for (const auto& node : list_workers(admin).value_or(std::vector<worker::node_report>{}))
+  for (const auto& node : admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{}))
     for (const auto& instance : node.instances)
       if (instance.actor == name)
         latest_ms = std::max(latest_ms, instance.watermark_ms);
@@ -123,8 +126,11 @@ void warn_of_late_letters(const replay_arguments& arguments, const streams& to, 
   first_only.only_checks = true;
   first_only.count = 1;
   if (watermark_ms >= 0
-      && !replay_dead_letters(admin, arguments.name, first_only).value_or(replay_report{}).records.empty())
-    to.err << "warning: the watermark of actor " << arguments.name << " is at " << utc_text(timestamp_ms{watermark_ms})
+      && !application_support::replay_dead_letters(admin, arguments.name, first_only)
+              .value_or(application_support::replay_report{})
+              .records.empty())
+    to.err << "warning: the watermark of actor " << arguments.name << " is at "
+           << operations::utc_text(timestamp_ms{watermark_ms})
            << ". A replayed record whose window has closed is late: it goes to the `late` topic, or is dropped without "
               "one. To count such records, run `troupe actor reset "
            << arguments.name << "` instead\n";
@@ -133,9 +139,9 @@ void warn_of_late_letters(const replay_arguments& arguments, const streams& to, 
 int replay_actor_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
   const auto only_shows = arguments.options.only_checks;
   warn_of_late_letters(arguments, to, admin);
-  auto done = run_replay(arguments, to, admin, replay_dead_letters);
+  auto done = run_replay(arguments, to, admin, application_support::replay_dead_letters);
   if (done && only_shows)
-    done = check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
+    done = operations::check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)

@@ -20,26 +20,27 @@ struct actor_recovery_arguments {
   bool is_json = false;
   bool only_shows = false;
   std::string name;
-  skip_filter filter;
+  admin_requests::skip_filter filter;
   std::string where = "beginning";
   bool keeps_offsets = false;
   bool is_confirmed = false;
 };
 
 int skip_actor_records(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
-  auto records = records_to_skip(admin, arguments.name, arguments.filter);
+  auto records = admin_requests::records_to_skip(admin, arguments.name, arguments.filter);
   if (!records)
     return report(to, records.error());
   auto discards = [&] {
-    auto actor = find_actor(admin, arguments.name);
+    auto actor = admin_requests::find_actor(admin, arguments.name);
     return actor && actor->dead_letter_topic.empty()
-               ? discard_list{"The actor has no dead-letter topic, so it drops what it skips."}
-               : discard_list{};
+               ? operations::discard_list{"The actor has no dead-letter topic, so it drops what it skips."}
+               : operations::discard_list{};
   };
   if (!discard_prompt{arguments.is_confirmed, arguments.only_shows, arguments.is_json}.allows(to, discards, &admin))
     return exit_failed;
-  if (auto done = arguments.only_shows ? check_may_change_actor(admin, actor_change::skip, arguments.name)
-                                       : skip_records(admin, arguments.name, *records);
+  if (auto done = arguments.only_shows
+                      ? operations::check_may_change_actor(admin, operations::actor_change::skip, arguments.name)
+                      : admin_requests::skip_records(admin, arguments.name, *records);
       !done)
     return report(to, done.error());
   for (const auto& one : *records)
@@ -55,7 +56,8 @@ int skip_actor_records(const actor_recovery_arguments& arguments, const streams&
   return exit_done;
 }
 
-void show_actor_reset(const actor_recovery_arguments& arguments, const streams& to, const actor_reset& plan) {
+void show_actor_reset(const actor_recovery_arguments& arguments, const streams& to,
+                      const admin_requests::actor_reset& plan) {
   auto offsets = json::array();
   for (const auto& [topic, partitions] : plan.offsets.value_or(admin_client::topic_offsets{}))
     for (auto [partition, next] : partitions)
@@ -91,13 +93,15 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
-  auto plan = plan_actor_reset(admin, arguments.name, arguments.keeps_offsets ? std::nullopt : std::optional{*where});
+  auto plan = admin_requests::plan_actor_reset(admin, arguments.name,
+                                               arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
     return report(to, plan.error());
   // A type or a script without state may have replaced one that had some.
-  const auto may_keep_state = (plan->changelog && is_created_by_actor(*plan->changelog))
-                              || find_actor(admin, arguments.name).map(may_have_changelog).value_or(true);
-  *plan = identify_state(admin, std::move(*plan), may_keep_state);
+  const auto may_keep_state =
+      (plan->changelog && is_created_by_actor(*plan->changelog))
+      || admin_requests::find_actor(admin, arguments.name).map(may_have_changelog).value_or(true);
+  *plan = operations::identify_state(admin, std::move(*plan), may_keep_state);
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
   if (plan->may_reorder)
@@ -111,9 +115,10 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
                   + " of '" + arguments.name + "'";
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "Warning: " + effect + ". Type yes to continue: "))
       return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
-    if (auto done = reset_actor(admin, *plan); !done)
+    if (auto done = admin_requests::reset_actor(admin, *plan); !done)
       return report(to, done.error());
-  } else if (auto allowed = check_may_change_actor(admin, actor_change::reset, arguments.name); !allowed) {
+  } else if (auto allowed = operations::check_may_change_actor(admin, operations::actor_change::reset, arguments.name);
+             !allowed) {
     return report(to, allowed.error());
   }
   show_actor_reset(arguments, to, *plan);

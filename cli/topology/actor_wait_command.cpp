@@ -24,17 +24,17 @@ public:
       : to_(to), impatient_(admin.access(), {.timeout_ms = interval_ms}) {}
 
   void check(const metadata::actor_definition& actor) {
-    if (monotonic_ms() < due_ms_)
+    if (operations::monotonic_ms() < due_ms_)
       return;
-    if (const auto workers = list_workers(impatient_)) {
-      const auto found = actor_obstacles(actor, *workers, describe_full_disks(impatient_));
+    if (const auto workers = admin_requests::list_workers(impatient_)) {
+      const auto found = operations::actor_obstacles(actor, *workers, operations::describe_full_disks(impatient_));
       for (const auto& one : found)
         if (std::ranges::count(reported_, one) == 0)
           report(to_, "still waiting: " + one);
       if (!found.empty())
         reported_ = found;
     }
-    due_ms_ = monotonic_ms() + interval_ms;
+    due_ms_ = operations::monotonic_ms() + interval_ms;
   }
 
 private:
@@ -42,14 +42,14 @@ private:
 
   const streams& to_;
   admin_client impatient_;
-  std::int64_t due_ms_ = monotonic_ms() + interval_ms;
+  std::int64_t due_ms_ = operations::monotonic_ms() + interval_ms;
   std::vector<std::string> reported_;
 };
 
 int wait_for_actors(const actor_wait_arguments& arguments, const streams& to, admin_client& admin) {
   obstacle_reporter obstacles{to, admin};
-  const auto stages =
-      await_actors(admin, arguments.names, arguments.give_up_ms, [&](const auto& actor) { obstacles.check(actor); });
+  const auto stages = application_support::await_actors(admin, arguments.names, arguments.give_up_ms,
+                                                        [&](const auto& actor) { obstacles.check(actor); });
   if (!stages)
     return report(to, stages.error());
   if (stages->empty())

@@ -26,7 +26,7 @@ struct close_windows_arguments {
 };
 
 result<void> check_can_close_windows(admin_client& admin, const std::string& name) {
-  auto actor = find_actor(admin, name);
+  auto actor = admin_requests::find_actor(admin, name);
   if (!actor)
     return fail(std::move(actor));
   if (actor->is_queue() || actor->inputs.empty())
@@ -39,10 +39,10 @@ result<void> check_can_close_windows(admin_client& admin, const std::string& nam
 result<void> close_windows_and_wait(admin_client& admin, const std::string& name,
                                     const close_windows_arguments& arguments) {
   constexpr std::int64_t poll_interval_ms = 100;
-  if (auto requested = close_windows(admin, name, arguments.until_ms); !requested)
+  if (auto requested = application_support::close_windows(admin, name, arguments.until_ms); !requested)
     return requested;
   for (const poll_timer timer{&admin, arguments.give_up_ms}; timer.pause(poll_interval_ms);)
-    if (!is_closing_windows(admin, name).value_or(true))
+    if (!application_support::is_closing_windows(admin, name).value_or(true))
       return {};
   return fail(errc::busy,
               "actor '" + name
@@ -54,7 +54,7 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
   for (const auto& name : arguments.names)
     if (auto possible = check_can_close_windows(admin, name); !possible)
       return report(to, possible.error());
-  const auto actors = list_actors(admin);
+  const auto actors = admin_requests::list_actors(admin);
   if (!actors)
     return report(to, actors.error());
   auto is_open = [&](const auto& commit) {
@@ -62,18 +62,21 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
     return window && window->start < worker::event_instant{arguments.until_ms};
   };
   std::vector<std::string> stages;
-  for (const auto& name : with_upstream(*actors, arguments.names))
+  for (const auto& name : application_support::with_upstream(*actors, arguments.names))
     if (std::ranges::count(arguments.names, name) > 0)
       stages.push_back(name);
     else if (std::ranges::any_of(fetch_group_commits(admin, name, false).value_or(client::offset_map{}), is_open))
       to.err << "warning: the earlier stage " << name
              << " has open windows, whose results may be late unless you close them too\n";
-  auto discards = [] { return discard_list{"Records that arrive later for the closed windows are not counted."}; };
+  auto discards = [] {
+    return operations::discard_list{"Records that arrive later for the closed windows are not counted."};
+  };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards, &admin))
     return exit_failed;
   for (const auto& name : stages) {
-    const auto done = arguments.is_dry_run ? check_may_change_actor(admin, actor_change::skip, name)
-                                           : close_windows_and_wait(admin, name, arguments);
+    const auto done = arguments.is_dry_run
+                          ? operations::check_may_change_actor(admin, operations::actor_change::skip, name)
+                          : close_windows_and_wait(admin, name, arguments);
     if (!done)
       return report(to, done.error());
     if (arguments.is_json)
@@ -96,8 +99,8 @@ void add_close_windows_command(CLI::App& actor, invocation& chosen) {
   auto& arguments = *added.arguments;
   added->add_option("ACTOR", arguments.names, "The actors, in any order")->required();
   auto set_until = [&arguments](const std::string& text) {
-    const auto until = parse_start(text);
-    if (!until || until->where != start_point::kind::at_time)
+    const auto until = operations::parse_start(text);
+    if (!until || until->where != admin_requests::start_point::kind::at_time)
       throw CLI::ValidationError("--until", "'" + text + "' is not a time such as @2026-01-31T12:00:00Z or @-1h");
     arguments.until_ms = until->number;
   };

@@ -22,12 +22,12 @@ struct open_calls_arguments {
   bool is_dry_run = false;
   bool is_confirmed = false;
   std::string name;
-  call_filter filter;
+  application_support::call_filter filter;
 };
 
 /// Nothing unless the actor has the type `http`.
 std::optional<metadata::actor_definition> find_http_actor(admin_client& admin, const std::string& name) {
-  const auto target = find_recovery_target(admin, name);
+  const auto target = admin_requests::find_recovery_target(admin, name);
   return target && target->actor.type == "http" ? std::optional{target->actor} : std::nullopt;
 }
 
@@ -43,11 +43,11 @@ void add_posted_record(json& line, std::string_view argument) {
   }
 }
 
-void print_calls(const std::vector<listed_call>& calls, const open_calls_arguments& arguments, const streams& to,
-                 admin_client& admin) {
+void print_calls(const std::vector<application_support::listed_call>& calls, const open_calls_arguments& arguments,
+                 const streams& to, admin_client& admin) {
   const auto is_json = arguments.is_json;
   const auto shows_records = is_json && find_http_actor(admin, arguments.name);
-  const auto now_ms = wall_ms_of(admin);
+  const auto now_ms = admin_requests::wall_ms_of(admin);
   auto seconds = [](std::int64_t span_ms) { return std::to_string(std::max<std::int64_t>(span_ms, 0) / 1'000) + " s"; };
   text_table table;
   if (!is_json)
@@ -75,7 +75,7 @@ void print_calls(const std::vector<listed_call>& calls, const open_calls_argumen
 }
 
 int show_open_calls(const open_calls_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto calls = list_calls(admin, arguments.name, arguments.filter);
+  const auto calls = application_support::list_calls(admin, arguments.name, arguments.filter);
   if (!calls)
     return report(to, calls.error());
   print_calls(*calls, arguments, to, admin);
@@ -83,7 +83,7 @@ int show_open_calls(const open_calls_arguments& arguments, const streams& to, ad
 }
 
 int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, admin_client& admin) {
-  auto calls = list_calls(admin, arguments.name, arguments.filter);
+  auto calls = application_support::list_calls(admin, arguments.name, arguments.filter);
   if (!calls)
     return report(to, calls.error());
   if (calls->empty())
@@ -94,9 +94,10 @@ int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, 
   if (!arguments.is_dry_run) {
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "This cancels " + count() + ". Type yes to continue: "))
       return report(to, "nothing was changed: to cancel " + count() + ", confirm it on a terminal or with --yes");
-    if (calls = cancel_calls(admin, arguments.name, std::move(*calls)); !calls)
+    if (calls = application_support::cancel_calls(admin, arguments.name, std::move(*calls)); !calls)
       return report(to, calls.error());
-  } else if (auto allowed = check_may_change_actor(admin, actor_change::cancel, arguments.name); !allowed) {
+  } else if (auto allowed = operations::check_may_change_actor(admin, operations::actor_change::cancel, arguments.name);
+             !allowed) {
     return report(to, allowed.error());
   }
   if (arguments.is_json)

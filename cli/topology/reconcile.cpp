@@ -62,9 +62,9 @@ struct operation_runner {
   }
 
   result<void> operator()(topology::add_partitions how) const {
-    if (const auto readers = stateful_readers(admin, name); readers && !readers->empty())
+    if (const auto readers = admin_requests::stateful_readers(admin, name); readers && !readers->empty())
       (*former_ends)[name] = admin.list_offsets(name, admin_client::latest).value_or(admin_client::partition_offsets{});
-    return add_partitions(admin, name, how.total, false).and_then(&admin_client::outcome::to_result);
+    return operations::add_partitions(admin, name, how.total, false).and_then(&admin_client::outcome::to_result);
   }
 
   result<void> operator()(const topology::configure_topic& how) const {
@@ -75,14 +75,17 @@ struct operation_runner {
   result<void> operator()(topology::delete_topic) const {
     return tolerate(errc::unknown_topic_or_partition, admin.delete_topic(name));
   }
-  result<void> operator()(const topology::configure_actor& how) const { return alter_actor(admin, name, how.configs); }
-  result<void> operator()(topology::delete_actor) const { return delete_actor(admin, name); }
+  result<void> operator()(const topology::configure_actor& how) const {
+    return admin_requests::alter_actor(admin, name, how.configs);
+  }
+  result<void> operator()(topology::delete_actor) const { return admin_requests::delete_actor(admin, name); }
 
   result<void> operator()(const topology::rename_actor& how) const {
-    return rename_actor(admin, how.from, name).map([](bool) {});
+    return application_support::rename_actor(admin, how.from, name).map([](bool) {});
   }
   result<void> operator()(topology::rescale_actor how) const {
-    return rescale_actor(admin, name, {how.instances}, false, *former_ends).map([](const rescale_report&) {});
+    return application_support::rescale_actor(admin, name, {how.instances}, false, *former_ends)
+        .map([](const application_support::rescale_report&) {});
   }
 
   result<void> operator()(const topology::move_partitions& how) const {
@@ -93,13 +96,13 @@ struct operation_runner {
       if (one.from != one.to)
         targets[{one.topic, one.partition}] = one.to;
     }
-    return move_replicas(admin, targets).and_then(&all_succeeded).and_then([&] {
+    return admin_requests::move_replicas(admin, targets).and_then(&all_succeeded).and_then([&] {
       return options.await_moves(awaited);
     });
   }
 
   result<void> operator()(topology::drain_broker how) const {
-    return set_drained(admin, {how.node}, true).and_then([&] { return options.await_drain(how.node); });
+    return admin_requests::set_drained(admin, {how.node}, true).and_then([&] { return options.await_drain(how.node); });
   }
 
   result<void> operator()(topology::set_voter how) const {
@@ -118,22 +121,25 @@ struct operation_runner {
 };
 
 result<void> check_operation(admin_client& admin, const std::string& name, const topology::operation& how) {
-  auto on_topic = [&](acl_operation needed) { return check_permissions(admin, {{needed, acl_resource::topic, name}}); };
+  auto on_topic = [&](security::acl_operation needed) {
+    return operations::check_permissions(admin, {{needed, security::acl_resource::topic, name}});
+  };
   if (std::holds_alternative<topology::create_topic>(how))
-    return on_topic(acl_operation::create);
+    return on_topic(security::acl_operation::create);
   if (std::holds_alternative<topology::add_partitions>(how))
-    return on_topic(acl_operation::alter);
+    return on_topic(security::acl_operation::alter);
   if (std::holds_alternative<topology::configure_topic>(how))
-    return on_topic(acl_operation::alter_configs);
+    return on_topic(security::acl_operation::alter_configs);
   if (std::holds_alternative<topology::delete_topic>(how))
-    return on_topic(acl_operation::remove);
-  return check_may_alter_cluster(admin).and_then([&] {
+    return on_topic(security::acl_operation::remove);
+  return operations::check_may_alter_cluster(admin).and_then([&] {
     if (const auto* rename = std::get_if<topology::rename_actor>(&how))
-      return check_may_change_actor(admin, actor_change::rename, rename->from, name);
+      return operations::check_may_change_actor(admin, operations::actor_change::rename, rename->from, name);
     if (std::holds_alternative<topology::rescale_actor>(how)) // an earlier step may give the actor this name
-      return tolerate(errc::not_found, check_may_change_actor(admin, actor_change::rescale, name));
+      return tolerate(errc::not_found,
+                      operations::check_may_change_actor(admin, operations::actor_change::rescale, name));
     return std::holds_alternative<topology::delete_actor>(how)
-               ? check_may_change_offsets(admin, acl_operation::remove, name, {})
+               ? operations::check_may_change_offsets(admin, security::acl_operation::remove, name, {})
                : result<void>{};
   });
 }
@@ -148,9 +154,9 @@ result<void> validate_operation(admin_client& admin, const std::string& name, co
     return admin.alter_configs({admin_client::resource_type::topic, name}, configured->configs, true)
         .and_then(&admin_client::outcome::to_result);
   if (const auto* grown = std::get_if<topology::add_partitions>(&how))
-    return add_partitions(admin, name, grown->total, true).and_then(&admin_client::outcome::to_result);
+    return operations::add_partitions(admin, name, grown->total, true).and_then(&admin_client::outcome::to_result);
   const auto* actor = std::get_if<topology::configure_actor>(&how);
-  return actor != nullptr ? alter_actor(admin, name, actor->configs, true) : result<void>{};
+  return actor != nullptr ? admin_requests::alter_actor(admin, name, actor->configs, true) : result<void>{};
 }
 
 /// The dry run of a change. It cannot validate one that depends on an earlier step: a link's topic or a renamed actor.
@@ -180,7 +186,7 @@ void check_rescales(admin_client& admin, const topology::desired_state& desired,
       actor = actual.actors.find(former->second);
     if (!rescale || actor == actual.actors.end() || actor->second.placement == metadata::actor_placement::singleton)
       continue;
-    if (const auto tried = rescale_actor(admin, actor->first, {}, true);
+    if (const auto tried = application_support::rescale_actor(admin, actor->first, {}, true);
         !tried && tried.error() == errc::invalid_argument)
       planned.problems.push_back({"actor", what.name, "inputs", tried.error().detail,
                                   "first run `troupe actor rescale " + actor->first + " --partitions "
@@ -191,11 +197,11 @@ void check_rescales(admin_client& admin, const topology::desired_state& desired,
 void explain_discards(const admin_client& admin, topology::plan& planned) {
   std::size_t count = 0;
   for (auto& [what, how] : planned.changes) {
-    discard_list found;
+    operations::discard_list found;
     if (const auto* configured = std::get_if<topology::configure_topic>(&how))
-      found = config_discards(admin, {.name = what.name}, configured->configs);
-    else if (std::holds_alternative<topology::delete_topic>(how) && ++count <= counted_topics_max)
-      found = topic_discards(admin, what.name);
+      found = operations::config_discards(admin, {.name = what.name}, configured->configs);
+    else if (std::holds_alternative<topology::delete_topic>(how) && ++count <= operations::counted_topics_max)
+      found = operations::topic_discards(admin, what.name);
     std::ranges::move(found, std::back_inserter(what.details));
   }
 }

@@ -55,7 +55,7 @@ void startup_apply::print_once(const std::string& text) {
 
 bool startup_apply::give_up(const std::string& subject, const error& why) {
   auto is_final = is_final_refusal(why.code);
-  print_once(subject + ": " + sentence_of(why) + (is_final ? "" : "; retrying"));
+  print_once(subject + ": " + operations::sentence_of(why) + (is_final ? "" : "; retrying"));
   has_failed_ |= is_final;
   return is_final;
 }
@@ -64,9 +64,9 @@ bool startup_apply::awaits_brokers(admin_client& admin) {
   auto count = admin.live_brokers().value_or(admin_client::broker_ids{}).size();
   if (count > most_brokers_) {
     most_brokers_ = count;
-    awaits_until_ms_ = monotonic_ms() + next_broker_wait_ms;
+    awaits_until_ms_ = operations::monotonic_ms() + next_broker_wait_ms;
   }
-  return count < brokers_ && monotonic_ms() < awaits_until_ms_;
+  return count < brokers_ && operations::monotonic_ms() < awaits_until_ms_;
 }
 
 /// A standby may start while its primary is down. The link and the topics that it selects then wait, and the rest goes
@@ -75,7 +75,7 @@ bool startup_apply::waits_for_source(const topology::change& what, const error& 
   auto waits = what.kind == "link" ? why == errc::invalid_config && options_.scope == topology::plan_scope::missing
                                    : is_link_missing_ && what.kind == "topic" && why == errc::invalid_request;
   if (waits)
-    print_once(what.kind + ' ' + what.name + ": " + sentence_of(why) + "; retrying");
+    print_once(what.kind + ' ' + what.name + ": " + operations::sentence_of(why) + "; retrying");
   is_link_missing_ |= waits;
   return waits;
 }
@@ -84,7 +84,7 @@ result<void> startup_apply::skip_deleted(admin_client& admin, std::vector<step>&
   std::map<std::string, std::set<std::string>> deleted;
   for (const auto& one : steps)
     if (one.change.action == topology::change_action::create && !deleted.contains(one.change.kind)) {
-      auto names = names_deleted(admin, one.change.kind);
+      auto names = admin_requests::names_deleted(admin, one.change.kind);
       if (!names)
         return fail(std::move(names));
       deleted[one.change.kind] = std::move(*names);
@@ -165,11 +165,11 @@ void apply_in_background(const config::topology& file, const std::string& path, 
   std::thread{[connection, startup, when_stopped]() mutable {
     auto opened = session::open(connection);
     if (!opened) {
-      spdlog::error("node: cannot apply the file: {}", sentence_of(opened.error()));
+      spdlog::error("node: cannot apply the file: {}", operations::sentence_of(opened.error()));
       return when_stopped();
     }
     startup.use(**opened);
-    for (auto& admin = (*opened)->admin(); !startup.is_done(); sleep_ms(startup_retry_ms)) {
+    for (auto& admin = (*opened)->admin(); !startup.is_done(); operations::sleep_ms(startup_retry_ms)) {
       startup.attempt(admin);
       if (startup.is_done() || !(*opened)->check_login())
         when_stopped();

@@ -39,13 +39,14 @@ struct cluster_state_reader {
   }
 
   result<void> read_topics() {
-    return list_established_replicas(admin).map([&](const std::vector<admin_client::topic_info>& topics) {
-      for (auto& topic : topics) {
-        auto& partitions = state.topics[topic.name].partitions = {};
-        for (auto& partition : topic.partitions)
-          partitions.push_back({partition.replicas});
-      }
-    });
+    return admin_requests::list_established_replicas(admin).map(
+        [&](const std::vector<admin_client::topic_info>& topics) {
+          for (auto& topic : topics) {
+            auto& partitions = state.topics[topic.name].partitions = {};
+            for (auto& partition : topic.partitions)
+              partitions.push_back({partition.replicas});
+          }
+        });
   }
 
   result<void> read_topic_configs() {
@@ -56,7 +57,7 @@ struct cluster_state_reader {
       if (!entries)
         return fail(std::move(entries));
       for (auto& entry : *entries) {
-        auto is_of_restore = entry.name == restored_from_key || entry.name == metadata::delete_restored_key;
+        auto is_of_restore = entry.name == metadata::restored_from_key || entry.name == metadata::delete_restored_key;
         if (is_of_restore && !desired.topics.at(name).configs.contains(entry.name))
           continue; // `troupe restore` has set it, so the file does not reset it
         auto is_override = entry.source == config_source::topic;
@@ -88,7 +89,7 @@ struct cluster_state_reader {
       state.brokers[broker.id] = {broker.rack.value_or(""), !broker.is_fenced};
       if (broker.is_fenced)
         continue;
-      state.brokers[broker.id].is_cordoned = is_cordoned(admin, broker.id);
+      state.brokers[broker.id].is_cordoned = admin_requests::is_cordoned(admin, broker.id);
       if (auto read = read_sizes(broker.id).and_then([&] { return read_settings(broker.id); }); !read)
         return read;
     }
@@ -97,7 +98,7 @@ struct cluster_state_reader {
 
   /// Apache Kafka and older releases have no balancer.
   result<void> read_balancer() {
-    auto report = describe_moves(admin);
+    auto report = admin_requests::describe_moves(admin);
     if (!report)
       return report.error() == errc::unsupported_version ? result<void>{} : fail(std::move(report));
     state.auto_balance = report->auto_balance;
@@ -155,7 +156,8 @@ struct cluster_state_reader {
   }
 
   result<void> read_actors() {
-    return list_actors(admin).map([&](actors_by_name actors) { state.actors = std::move(actors); });
+    return admin_requests::list_actors(admin).map(
+        [&](admin_requests::actors_by_name actors) { state.actors = std::move(actors); });
   }
 
   result<void> read_groups() {
@@ -168,7 +170,7 @@ struct cluster_state_reader {
   }
 
   result<void> read_workers() {
-    return list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
+    return admin_requests::list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
       for (auto& one : reports)
         state.workers[one.node] = {one.name,
                                    {one.types.begin(), one.types.end()},

@@ -203,12 +203,12 @@ private:
   int check_steps() const {
     auto changes_acls = false;
     for (const auto& [what, run, check] : steps_) {
-      if (auto allowed = check ? check() : check_may_alter_cluster(admin_); !allowed) {
-        const auto text = "cannot " + change_title(what) + ": " + sentence_of(allowed.error());
+      if (auto allowed = check ? check() : operations::check_may_alter_cluster(admin_); !allowed) {
+        const auto text = "cannot " + change_title(what) + ": " + operations::sentence_of(allowed.error());
         const auto is_denied = allowed.error() == errc::permission_denied;
         if (is_denied && changes_acls)
           report(to_, "warning: with the current ACLs, you " + text);
-        else if (!is_denied || !permission_warnings::filter(allowed))
+        else if (!is_denied || !operations::permission_warnings::filter(allowed))
           return report(to_, text);
       }
       changes_acls |= what.kind == "acl";
@@ -236,7 +236,7 @@ private:
     for (auto& one : steps_) {
       if (auto done = one.run(); !done && (done.error() != errc::topic_already_exists || differs_now(one.change))) {
         warn_of_remaining_acls(count);
-        return report(to_, "cannot " + change_title(one.change) + ": " + sentence_of(done.error())
+        return report(to_, "cannot " + change_title(one.change) + ": " + operations::sentence_of(done.error())
                                + "; apply again to continue");
       }
       ++count;
@@ -274,7 +274,8 @@ private:
       for (auto& detail : what.details)
         to_.out << "    " << printable(detail) << '\n';
       if (what.bytes_to_move > 0)
-        to_.out << "    bytes to move: " << bytes_for_people(static_cast<double>(what.bytes_to_move)) << '\n';
+        to_.out << "    bytes to move: " << operations::bytes_for_people(static_cast<double>(what.bytes_to_move))
+                << '\n';
     }
     to_.out.flush();
   }

@@ -68,7 +68,7 @@ json transaction_as_json(const admin_client::transaction_info& one) {
   auto line = listing_as_json(one);
   line.update({{"epoch", one.epoch.value()},
                {"timeout_ms", one.timeout_ms},
-               {"age_ms", is_open ? json(std::max<std::int64_t>(wall_time() - one.start_time, 0)) : json()},
+               {"age_ms", is_open ? json(std::max<std::int64_t>(operations::wall_time() - one.start_time, 0)) : json()},
                {"partitions", partitions}});
   return line;
 }
@@ -164,8 +164,8 @@ result<void> abort_by_offset(const transaction_arguments& arguments, admin_clien
     if (one.writer.transaction_start != offset{arguments.start_offset})
       continue;
     if (one.id)
-      return abort_transaction(client, *one.id, arguments.is_dry_run);
-    return arguments.is_dry_run ? check_may_alter_cluster(client)
+      return operations::abort_transaction(client, *one.id, arguments.is_dry_run);
+    return arguments.is_dry_run ? operations::check_may_alter_cluster(client)
                                 : client.abort_hanging_transaction(arguments.topic, one.writer);
   }
   return fail(errc::not_found, "no open transaction starts " + where + ": see `troupe transaction list --topic "
@@ -178,7 +178,7 @@ int abort_transactions(const transaction_arguments& arguments, const streams& to
         to, {errc::invalid_argument, "give a transactional id, or --topic, one --partition and --start-offset"});
   if (arguments.ids.empty() && has_hidden_transactional_ids(client))
     to.err << "warning: " << hidden_ids_warning << " Aborting a healthy one by offset can split it.\n";
-  auto discards = [] { return discard_list{"An abort discards the transaction's records and offsets."}; };
+  auto discards = [] { return operations::discard_list{"An abort discards the transaction's records and offsets."}; };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards, &client))
     return exit_failed;
   int code = exit_done;
@@ -192,7 +192,8 @@ int abort_transactions(const transaction_arguments& arguments, const streams& to
       to.out << (arguments.is_dry_run ? "would abort" : "aborted") << " the transaction " << printable(which) << '\n';
   };
   for (const auto& id : arguments.ids)
-    print({{"transactional_id", id}}, "of '" + id + "'", abort_transaction(client, id, arguments.is_dry_run));
+    print({{"transactional_id", id}}, "of '" + id + "'",
+          operations::abort_transaction(client, id, arguments.is_dry_run));
   for (auto partition : arguments.partitions) {
     auto where = "at offset " + std::to_string(arguments.start_offset) + " of " + arguments.topic + "-"
                  + std::to_string(partition);

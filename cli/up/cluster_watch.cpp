@@ -38,14 +38,14 @@ std::string partitions(std::int64_t count) {
 
 } // namespace
 
-std::vector<std::string> changes_between(const std::optional<cluster_view>& before,
-                                         const std::optional<cluster_view>& after) {
+std::vector<std::string> changes_between(const std::optional<operations::cluster_view>& before,
+                                         const std::optional<operations::cluster_view>& after) {
   std::vector<std::string> changes;
   if (before.has_value() != after.has_value())
     changes.push_back(after ? "accepting Kafka clients" : "no broker is reachable");
   if (!after)
     return changes;
-  static const cluster_view nothing;
+  static const operations::cluster_view nothing;
   auto& old = before ? *before : nothing;
   if (old.controller != after->controller)
     changes.push_back(after->controller < 0 ? "no controller" : "controller " + std::to_string(after->controller));
@@ -118,12 +118,14 @@ std::optional<std::vector<std::int32_t>> cluster_watch::awaited() const {
 void cluster_watch::announce_if_ready(const std::vector<std::int32_t>& brokers) {
   auto view = now().view;
   if (awaits_since_ms_ == 0)
-    awaits_since_ms_ = monotonic_ms();
+    awaits_since_ms_ = operations::monotonic_ms();
   auto is_active = [&](std::int32_t id) {
-    return std::ranges::any_of(view->brokers, [id](const broker_row& row) { return row.id == id && !row.is_fenced; });
+    return std::ranges::any_of(view->brokers,
+                               [id](const operations::broker_row& row) { return row.id == id && !row.is_fenced; });
   };
   auto inactive = view ? std::ranges::find_if_not(brokers, is_active) : brokers.end();
-  if (view ? inactive != brokers.end() && monotonic_ms() - awaits_since_ms_ < unfence_timeout_ms : ++failed_looks_ < 2)
+  if (view ? inactive != brokers.end() && operations::monotonic_ms() - awaits_since_ms_ < unfence_timeout_ms
+           : ++failed_looks_ < 2)
     return;
   has_announced_ = true;
   tell(inactive == brokers.end()
@@ -167,7 +169,7 @@ void cluster_watch::run(bool awaits_nodes) {
 }
 
 void cluster_watch::look(admin_client& client) {
-  auto seen = look_at_partitions(client);
+  auto seen = operations::look_at_partitions(client);
   auto view = seen ? std::optional{std::move(*seen)} : std::nullopt;
   auto changes = changes_between(now().view, view);
   {

@@ -17,7 +17,7 @@ namespace troupe::command {
 /// What has been found out so far.
 struct watched_cluster {
   /// Nothing: no node answers at the moment.
-  std::optional<cluster_view> view;
+  std::optional<operations::cluster_view> view;
   std::size_t topics_to_make = 0;
   /// The cluster has refused a topic or another resource.
   bool topic_refused = false;
@@ -70,7 +70,7 @@ private:
 };
 
 /// What is worth a line between two looks at a cluster; nothing stands for one that does not answer.
-std::vector<std::string> changes_between(const std::optional<cluster_view>& before,
-                                         const std::optional<cluster_view>& after);
+std::vector<std::string> changes_between(const std::optional<operations::cluster_view>& before,
+                                         const std::optional<operations::cluster_view>& after);
 
 } // namespace troupe::command

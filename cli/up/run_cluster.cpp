@@ -142,7 +142,7 @@ public:
 
   int run() {
     while (true) {
-      carry_out(supervisor_.orders(monotonic_ms()));
+      carry_out(supervisor_.orders(operations::monotonic_ms()));
       report_news();
       if (supervisor_.is_over())
         break;
@@ -176,14 +176,14 @@ private:
     command.notify_socket = ready_.address();
     auto child = start_child(command);
     if (!child)
-      return supervisor_.start_failed(process, command::sentence_of(child.error()), monotonic_ms());
+      return supervisor_.start_failed(process, operations::sentence_of(child.error()), operations::monotonic_ms());
     log_begins_[process] = child->log_begin;
-    supervisor_.started(process, child->pid, monotonic_ms());
+    supervisor_.started(process, child->pid, operations::monotonic_ms());
   }
 
   void wait() {
     auto due = supervisor_.next_due_ms();
-    auto now = monotonic_ms();
+    auto now = operations::monotonic_ms();
     auto until = has_table_ ? now + redraw_interval_ms : due.value_or(now + 3'600'000);
     pollfd descriptors[] = {
         {signals_.descriptor(), POLLIN, 0}, {ready_.descriptor(), POLLIN, 0}, {watch_.descriptor(), POLLIN, 0}};
@@ -193,7 +193,7 @@ private:
     for (auto pid : ready_.take())
       for (std::size_t i = 0; i < supervisor_.processes().size(); ++i)
         if (supervisor_.processes()[i].pid == pid)
-          supervisor_.ready(i, monotonic_ms());
+          supervisor_.ready(i, operations::monotonic_ms());
     for (auto ends = signals_.take(); ends > 0; --ends)
       stop();
   }
@@ -201,7 +201,7 @@ private:
   void stop() {
     if (!supervisor_.is_stopping())
       print("stopping");
-    supervisor_.stop(monotonic_ms());
+    supervisor_.stop(operations::monotonic_ms());
     if (supervisor_.is_killing())
       print("second signal: killing all nodes");
     watch_.stop();
@@ -214,7 +214,7 @@ private:
       if (pid == 0 || ::waitpid(pid, &status, WNOHANG) != pid)
         continue;
       process_end how{WIFEXITED(status) ? WEXITSTATUS(status) : 0, WIFSIGNALED(status) ? WTERMSIG(status) : 0};
-      supervisor_.ended(i, how, last_line(log_path(run_.nodes[i]), log_begins_[i]), monotonic_ms());
+      supervisor_.ended(i, how, last_line(log_path(run_.nodes[i]), log_begins_[i]), operations::monotonic_ms());
     }
   }
 
@@ -243,7 +243,7 @@ private:
     if (lines_drawn_ > 0)
       to_.out << redraw({}, lines_drawn_, 0);
     lines_drawn_ = 0;
-    auto time = utc_text(wall_time());
+    auto time = operations::utc_text(operations::wall_time());
     to_.out << (run_.is_json ? dump({{"time", time}, {"message", text}}) : time + ' ' + text) << std::endl;
   }
 
@@ -251,8 +251,8 @@ private:
     if (!has_table_)
       return;
     auto size = terminal_size();
-    auto lines =
-        cut_to_height(status_board(nodes_, supervisor_.processes(), watch_.now(), monotonic_ms()), size.ws_row);
+    auto lines = cut_to_height(status_board(nodes_, supervisor_.processes(), watch_.now(), operations::monotonic_ms()),
+                               size.ws_row);
     to_.out << redraw(lines, lines_drawn_, size.ws_col) << std::flush;
     lines_drawn_ = lines.size();
   }

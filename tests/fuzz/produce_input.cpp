@@ -8,6 +8,7 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe::command;
+  using namespace troupe::operations;
   input_format keyed{.key_separator = ":"};
   auto line = keyed.clean({reinterpret_cast<const char*>(data), size}, true);
   if (!line)

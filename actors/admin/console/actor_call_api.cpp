@@ -81,9 +81,9 @@ result<json> get_actor_entries(api_call& call) {
 result<json> get_open_windows(api_call& call) {
   const auto& arguments = call.arguments;
   const auto limit = arguments.integer<std::size_t>("limit", 100);
-  auto windows = command::read_open_windows(call.admin, arguments.text("name"),
-                                            arguments.has("key") ? std::optional{arguments.text("key")} : std::nullopt,
-                                            {.limit = limit + 1, .timeout = actor_call_timeout(call)});
+  auto windows = application_support::read_open_windows(
+      call.admin, arguments.text("name"), arguments.has("key") ? std::optional{arguments.text("key")} : std::nullopt,
+      {.limit = limit + 1, .timeout = actor_call_timeout(call)});
   if (!windows)
     return fail(std::move(windows));
   json out{{"windows", json::array()}, {"has_more", windows->size() > limit}};

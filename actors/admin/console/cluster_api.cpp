@@ -73,9 +73,9 @@ result<json> get_cluster(api_call& call) {
   out["quorum"] = environment.has_quorum->load()
                       ? quorum_json(call.admin.describe_quorum())
                       : quorum_json(fail(errc::not_leader, "the metadata quorum has no leader"));
-  auto moves = environment.has_quorum->load() ? command::describe_moves(call.admin)
+  auto moves = environment.has_quorum->load() ? admin_requests::describe_moves(call.admin)
                                               : fail(errc::not_leader, "the metadata quorum has no leader");
-  out["balancer"] = moves ? command::move_report_json<json>(*moves) : json{{"error", moves.error().detail}};
+  out["balancer"] = moves ? admin_requests::move_report_json<json>(*moves) : json{{"error", moves.error().detail}};
   return out;
 }
 
@@ -92,7 +92,8 @@ result<json> get_problems(api_call& call) {
 
 template <bool IsDrained>
 result<json> post_drain(api_call& call) {
-  return command::set_drained(call.admin, {call.arguments.integer("id")}, IsDrained, call.arguments.flag("dry_run"))
+  return admin_requests::set_drained(call.admin, {call.arguments.integer("id")}, IsDrained,
+                                     call.arguments.flag("dry_run"))
       .map(acknowledged);
 }
 
@@ -106,9 +107,9 @@ result<json> get_node(api_call& call) {
 }
 
 result<json> get_traffic(api_call& call) {
-  return command::measure_client_traffic(call.admin, 1'000).map([](const auto& clients) {
+  return admin_requests::measure_client_traffic(call.admin, 1'000).map([](const auto& clients) {
     auto rows = json::array();
-    std::ranges::transform(clients, std::back_inserter(rows), command::client_traffic_json<json>);
+    std::ranges::transform(clients, std::back_inserter(rows), admin_requests::client_traffic_json<json>);
     return json{{"clients", std::move(rows)}};
   });
 }
@@ -147,7 +148,7 @@ result<json> post_configs(api_call& call) {
   auto altered = call.admin.alter_configs(resource, changes, is_dry_run).and_then(&admin_client::outcome::to_result);
   if (!altered || !is_dry_run)
     return altered.map(acknowledged);
-  return json{{"warnings", command::config_discards(call.admin, resource, changes)}};
+  return json{{"warnings", operations::config_discards(call.admin, resource, changes)}};
 }
 
 } // namespace

@@ -13,19 +13,20 @@ constexpr std::size_t listed_letters_max = 100;
 constexpr std::size_t listed_letter_bytes = 1'024;
 constexpr std::size_t listed_error_bytes = 4'096;
 
-result<command::replay_report> pass_letters(api_call& call, bool is_queue, command::replay_options options) {
+result<application_support::replay_report> pass_letters(api_call& call, bool is_queue,
+                                                        application_support::replay_options options) {
   const auto connection = client_connection(call);
   admin_client admin{connection.access(), call.admin.options()};
   const auto name = call.arguments.text("name");
-  return is_queue ? command::replay_queue_letters(admin, name, options)
-                  : command::replay_dead_letters(admin, name, options);
+  return is_queue ? application_support::replay_queue_letters(admin, name, options)
+                  : application_support::replay_dead_letters(admin, name, options);
 }
 
 /// Empty if there is none.
 result<std::string> dead_letter_topic_of(api_call& call, bool is_queue) {
   const auto name = call.arguments.text("name");
   if (!is_queue)
-    return command::find_actor(call.admin, name).map([](const auto& actor) { return actor.dead_letter_topic; });
+    return admin_requests::find_actor(call.admin, name).map([](const auto& actor) { return actor.dead_letter_topic; });
   return call.admin.describe_configs({admin_client::resource_type::group, name}).map([](const auto& configs) {
     const auto found =
         std::ranges::find(configs, metadata::dead_letter_topic_config, &admin_client::config_entry::name);
@@ -50,7 +51,7 @@ result<json> get_letters(api_call& call) {
     return tl::unexpected{topic.error()};
   auto letters = json::array();
   auto has_more = false;
-  command::replay_options options{.only_checks = true};
+  application_support::replay_options options{.only_checks = true};
   options.is_cancelled = [&] { return has_more = has_more || !call.has_time(); };
   options.on_letter = [&](const auto&... letter) {
     has_more = has_more || letters.size() == listed_letters_max;
@@ -67,31 +68,33 @@ template <bool Skips>
 result<json> post_letters(api_call& call) {
   const auto& arguments = call.arguments;
   auto has_more = false;
-  const command::replay_options options{.only_checks = arguments.flag("dry_run"),
-                                        .key =
-                                            arguments.has("key") ? std::optional{arguments.text("key")} : std::nullopt,
-                                        .is_cancelled = [&] { return has_more = !call.has_time(); },
-                                        .skips = Skips};
-  return pass_letters(call, arguments.flag("queue"), options).map([&](const command::replay_report& report) {
-    std::size_t count = 0;
-    for (const auto& [topic, records] : report.records)
-      count += records;
-    return json{{"count", count},
-                {"passed", report.asks + report.orphans},
-                {"warnings", report.warnings},
-                {"has_more", has_more}};
-  });
+  const application_support::replay_options options{.only_checks = arguments.flag("dry_run"),
+                                                    .key = arguments.has("key") ? std::optional{arguments.text("key")}
+                                                                                : std::nullopt,
+                                                    .is_cancelled = [&] { return has_more = !call.has_time(); },
+                                                    .skips = Skips};
+  return pass_letters(call, arguments.flag("queue"), options)
+      .map([&](const application_support::replay_report& report) {
+        std::size_t count = 0;
+        for (const auto& [topic, records] : report.records)
+          count += records;
+        return json{{"count", count},
+                    {"passed", report.asks + report.orphans},
+                    {"warnings", report.warnings},
+                    {"has_more", has_more}};
+      });
 }
 
 result<json> post_skip(api_call& call) {
   const auto& arguments = call.arguments;
   const auto name = arguments.text("name");
-  const command::skip_filter filter{arguments.text("topic"), arguments.integer("partition"),
-                                    arguments.integer<std::int64_t>("offset")};
-  return command::records_to_skip(call.admin, name, filter)
+  const admin_requests::skip_filter filter{arguments.text("topic"), arguments.integer("partition"),
+                                           arguments.integer<std::int64_t>("offset")};
+  return admin_requests::records_to_skip(call.admin, name, filter)
       .and_then([&](const auto& records) {
-        return arguments.flag("dry_run") ? command::control_actor(call.admin, name, command::actor_control::pause, true)
-                                         : command::skip_records(call.admin, name, records);
+        return arguments.flag("dry_run")
+                   ? admin_requests::control_actor(call.admin, name, admin_requests::actor_control::pause, true)
+                   : admin_requests::skip_records(call.admin, name, records);
       })
       .map(acknowledged);
 }

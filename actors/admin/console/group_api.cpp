@@ -128,16 +128,16 @@ result<json> get_group(api_call& call) {
   return out;
 }
 
-result<command::start_point> reset_target(const api_arguments& arguments) {
-  using enum command::start_point::kind;
+result<admin_requests::start_point> reset_target(const api_arguments& arguments) {
+  using enum admin_requests::start_point::kind;
   auto to = arguments.text("to");
   auto takes_value = to == "offset" || to == "time";
   if (takes_value != arguments.has("value"))
     return fail(errc::invalid_argument,
                 "a reset to '" + to + (takes_value ? "' needs a 'value'" : "' takes no 'value'"));
   if (takes_value)
-    return command::start_point{to == "offset" ? at_offset : at_time, arguments.integer<std::int64_t>("value")};
-  return command::start_point{to == "earliest" ? beginning : end};
+    return admin_requests::start_point{to == "offset" ? at_offset : at_time, arguments.integer<std::int64_t>("value")};
+  return admin_requests::start_point{to == "earliest" ? beginning : end};
 }
 
 result<json> post_reset(api_call& call) {
@@ -145,13 +145,13 @@ result<json> post_reset(api_call& call) {
   auto target = reset_target(arguments);
   if (!target)
     return fail(std::move(target));
-  command::offset_reset request{arguments.text("name"), *target};
+  operations::offset_reset request{arguments.text("name"), *target};
   if (arguments.has("topic"))
     request.topics = {arguments.text("topic")};
   if (arguments.has("partition"))
     request.partitions = {arguments.integer("partition")};
   auto plan = call.admin.describe_group(request.group).and_then([&](const auto&) { // the console creates no group
-    return command::plan_offset_reset(call.admin, request, [&] { return call.has_time(); });
+    return operations::plan_offset_reset(call.admin, request, [&] { return call.has_time(); });
   });
   if (!plan)
     return fail(std::move(plan));
@@ -170,8 +170,8 @@ result<json> post_reset(api_call& call) {
 result<json> post_group_deletion(api_call& call) {
   auto name = call.arguments.text("name");
   const auto is_dry_run = call.arguments.flag("dry_run");
-  return command::delete_group(call.admin, name, is_dry_run).map([&] {
-    return is_dry_run ? json{{"warnings", command::offset_discards(call.admin, name)}} : acknowledged();
+  return operations::delete_group(call.admin, name, is_dry_run).map([&] {
+    return is_dry_run ? json{{"warnings", operations::offset_discards(call.admin, name)}} : acknowledged();
   });
 }
 

@@ -20,36 +20,36 @@ admin_client impatient_link_client(const api_call& call) {
 
 result<json> get_links(api_call& call) {
   auto admin = impatient_link_client(call);
-  return command::describe_links(admin).map([](const links::overview& all) {
+  return admin_requests::describe_links(admin).map([](const mirror::overview& all) {
     auto rows = json::array();
     for (const auto& link : all.links)
-      rows.emplace_back(links::summary_json(links::status_of(all, link)));
+      rows.emplace_back(mirror::summary_json(mirror::status_of(all, link)));
     return json{{"links", std::move(rows)}};
   });
 }
 
 result<json> get_link(api_call& call) {
   auto admin = impatient_link_client(call);
-  return command::describe_link(admin, std::string{call.arguments.text("name")})
-      .map([](const links::link_status& status) { return json(links::status_json(status)); });
+  return admin_requests::describe_link(admin, std::string{call.arguments.text("name")})
+      .map([](const mirror::link_status& status) { return json(mirror::status_json(status)); });
 }
 
 template <bool IsPaused>
 result<json> post_link_pause(api_call& call) {
   auto admin = impatient_link_client(call);
-  const command::link_selection link{call.arguments.text("name"), {}};
-  return command::read_link(admin, link)
+  const operations::link_selection link{call.arguments.text("name"), {}};
+  return operations::read_link(admin, link)
       .and_then([&](const auto& status) {
-        return command::set_link_paused(call.admin, link, status, IsPaused, call.arguments.flag("dry_run"));
+        return operations::set_link_paused(call.admin, link, status, IsPaused, call.arguments.flag("dry_run"));
       })
       .map([](const auto&) { return acknowledged(); });
 }
 
 /// Patterns are given one per line. A text without any must not select everything.
-result<command::link_selection> selected_link(const api_arguments& arguments) {
+result<operations::link_selection> selected_link(const api_arguments& arguments) {
   if (arguments.has("topics") && arguments.lines("topics").empty())
     return fail(errc::invalid_argument, "'topics' has no pattern");
-  return command::link_selection{arguments.text("name"), arguments.lines("topics")};
+  return operations::link_selection{arguments.text("name"), arguments.lines("topics")};
 }
 
 result<json> post_link(api_call& call) {
@@ -74,8 +74,9 @@ result<json> post_link(api_call& call) {
                                             .replication_factor =
                                                 arguments.integer<std::int16_t>("replication_factor", -1),
                                             .keeps_deleted = arguments.flag("keep_deleted")};
-  return command::alter_link(call.admin, metadata::link_action::create,
-                             {.name = link->name, .settings = settings, .validate_only = arguments.flag("dry_run")})
+  return admin_requests::alter_link(
+             call.admin, metadata::link_action::create,
+             {.name = link->name, .settings = settings, .validate_only = arguments.flag("dry_run")})
       .map(acknowledged);
 }
 
@@ -84,8 +85,8 @@ result<json> post_promotion(api_call& call) {
   auto link = selected_link(call.arguments);
   if (!link)
     return fail(std::move(link));
-  command::link_poller watch{call.admin, *link, promotion_check_ms};
-  auto plan = command::plan_promotion(call.admin, *link, watch, true);
+  operations::link_poller watch{call.admin, *link, promotion_check_ms};
+  auto plan = operations::plan_promotion(call.admin, *link, watch, true);
   if (plan ? std::chrono::steady_clock::now() > call.request.received + promotion_start_max
            : plan.error() == errc::timed_out)
     return fail(
@@ -97,28 +98,28 @@ result<json> post_promotion(api_call& call) {
   auto is_dry_run = call.arguments.flag("dry_run");
   if (!plan->obstacles.empty() && !is_dry_run)
     return fail(errc::invalid_request, "nothing was promoted: " + plan->obstacles.front().text());
-  auto sent = plan->obstacles.empty() ? command::request_closing(call.admin, *link, metadata::link_action::promote,
-                                                                 plan->topics, is_dry_run)
+  auto sent = plan->obstacles.empty() ? operations::request_closing(call.admin, *link, metadata::link_action::promote,
+                                                                    plan->topics, is_dry_run)
                                       : result<void>{};
   return sent.map([&] {
     return json{
-        {"topics", plan->topics}, {"problems", json(links::problems_json(plan->obstacles))}, {"notes", plan->notes}};
+        {"topics", plan->topics}, {"problems", json(mirror::problems_json(plan->obstacles))}, {"notes", plan->notes}};
   });
 }
 
 result<json> post_failover(api_call& call) {
   auto admin = impatient_link_client(call);
   auto link = selected_link(call.arguments);
-  auto status = link.and_then([&](const auto& one) { return command::read_link(admin, one); });
+  auto status = link.and_then([&](const auto& one) { return operations::read_link(admin, one); });
   if (!status)
     return fail(std::move(status));
-  const auto change = command::plan_link_failover(call.admin, *link, *status);
+  const auto change = operations::plan_link_failover(call.admin, *link, *status);
   auto sent = change.verdict;
   if (sent && !call.arguments.flag("dry_run"))
-    sent = command::request_closing(call.admin, *link, change.action, change.losses.topics, false);
+    sent = operations::request_closing(call.admin, *link, change.action, change.losses.topics, false);
   return sent.map([&] {
     return json{{"topics", change.losses.topics},
-                {"losses", json(command::losses_json(change.losses))},
+                {"losses", json(operations::losses_json(change.losses))},
                 {"warnings",
                  change.effect.empty() ? json::array() : json::array({change.remark, "This " + change.effect + '.'})}};
   });

@@ -71,9 +71,9 @@ result<fetch_cache::batch_list> batches_from(api_call& call, const admin_client:
 
 /// What the log has, narrowed by the arguments.
 result<partition_ranges> requested_ranges(api_call& call, const admin_client::topic_info& topic) {
-  using kind = command::start_point::kind;
+  using kind = admin_requests::start_point::kind;
   const auto& arguments = call.arguments;
-  auto starts = command::resolve_start(
+  auto starts = admin_requests::resolve_start(
       call.admin, topic,
       {arguments.has("time_ms") ? kind::at_time : kind::beginning, arguments.integer<std::int64_t>("time_ms")});
   auto ends = starts ? call.admin.list_offsets(topic, admin_client::latest, !arguments.flag("uncommitted")) : starts;
@@ -169,14 +169,14 @@ result<std::optional<std::string>> encoded_part(const api_call& call, const std:
   if (const auto format = call.arguments.text(part + "_format"); text && !format.empty() && format != "text") {
     auto data = call.arguments.has(part + "_schema")
                     ? fail(errc::invalid_argument, "has both a schema and a binary format")
-                    : command::parse_bytes(command::byte_formats_by_name().at(format), *text);
+                    : operations::parse_bytes(operations::byte_formats_by_name().at(format), *text);
     if (!data)
       return fail(data.error().code, "the " + part + ' ' + data.error().detail);
     text = std::move(*data);
   }
   if (!text || !call.arguments.has(part + "_schema"))
     return text;
-  auto chosen = command::parse_subject_choice(call.arguments.text(part + "_schema"));
+  auto chosen = operations::parse_subject_choice(call.arguments.text(part + "_schema"));
   if (!chosen)
     return fail(std::move(chosen));
   if (!may_see_subject(call, chosen->subject))
@@ -243,7 +243,7 @@ route_list record_api() {
   auto partition = parameter::integer("partition");
   auto format = [](std::string_view name) {
     auto choice = parameter::choice(name, {});
-    for (const auto& entry : command::byte_formats_by_name())
+    for (const auto& entry : operations::byte_formats_by_name())
       choice.choices.push_back(entry.first);
     return choice;
   };

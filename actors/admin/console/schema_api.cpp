@@ -118,15 +118,15 @@ result<registry_client> editable_registry(const api_call& call) {
 }
 
 result<schema_client::schema_source> submitted_schema(const api_arguments& arguments, const registry_client& registry) {
-  std::vector<command::reference_choice> references;
+  std::vector<operations::reference_choice> references;
   for (const auto& [name, text] : arguments.pairs("references")) {
-    auto target = command::parse_subject_choice(text.value_or(""));
+    auto target = operations::parse_subject_choice(text.value_or(""));
     if (!target)
       return fail(target.error().code, "reference " + name + ": " + target.error().detail);
     references.push_back({name, *target});
   }
-  return command::with_references({schema::parse_format(arguments.text("format")).value(), arguments.text("schema")},
-                                  references, registry);
+  return operations::with_references({schema::parse_format(arguments.text("format")).value(), arguments.text("schema")},
+                                     references, registry);
 }
 
 result<json> post_schema(api_call& call) {
@@ -137,7 +137,7 @@ result<json> post_schema(api_call& call) {
     return fail(std::move(source));
   if (call.arguments.flag("dry_run"))
     return registry->check_permission("register", subject)
-        .and_then([&] { return command::incompatibilities_of({subject}, {}, *source, *registry); })
+        .and_then([&] { return operations::incompatibilities_of({subject}, {}, *source, *registry); })
         .map([](const auto& messages) {
           return json{{"messages", messages}};
         });
@@ -153,17 +153,18 @@ result<json> post_compatibility(api_call& call) {
   if (!registry)
     return fail(std::move(registry));
   auto level = schema::parse_compatibility(call.arguments.text("level"));
-  if (auto done = command::change_level(*registry, subject, level, call.arguments.flag("dry_run")); !done)
+  if (auto done = operations::change_level(*registry, subject, level, call.arguments.flag("dry_run")); !done)
     return fail(std::move(done));
   return acknowledged();
 }
 
 result<json> post_subject_deletion(api_call& call) {
-  command::schema_deletion what{.chosen = {call.arguments.text("name")}, .is_dry_run = call.arguments.flag("dry_run")};
+  operations::schema_deletion what{.chosen = {call.arguments.text("name")},
+                                   .is_dry_run = call.arguments.flag("dry_run")};
   if (call.arguments.has("version"))
     what.chosen.version = call.arguments.integer("version");
   return editable_registry(call)
-      .and_then([&](const auto& registry) { return command::delete_schemas(what, registry); })
+      .and_then([&](const auto& registry) { return operations::delete_schemas(what, registry); })
       .map([](const auto& versions) {
         return json{{"versions", versions}};
       });

@@ -67,7 +67,7 @@ result<json> post_user(api_call& call) {
   const security::secret password{call.arguments.text("password")};
   if (password.reveal().empty())
     return fail(errc::invalid_argument, "the password is empty");
-  auto known = command::expect_user(call.admin, user.name, IsNew);
+  auto known = operations::expect_user(call.admin, user.name, IsNew);
   if (!known)
     return fail(std::move(known));
   if (!IsNew)
@@ -76,11 +76,11 @@ result<json> post_user(api_call& call) {
     user.mechanisms.push_back(hash);
     user.iterations = std::max(user.iterations, credential.iterations);
   }
-  return command::write_user(call.admin, user, password, call.arguments.flag("dry_run")).map(acknowledged);
+  return operations::write_user(call.admin, user, password, call.arguments.flag("dry_run")).map(acknowledged);
 }
 
 result<json> post_user_deletion(api_call& call) {
-  return command::delete_user(call.admin, call.arguments.text("name"), call.arguments.flag("dry_run"))
+  return operations::delete_user(call.admin, call.arguments.text("name"), call.arguments.flag("dry_run"))
       .map(acknowledged);
 }
 
@@ -102,9 +102,9 @@ result<json> post_acls(api_call& call) {
       > acl_combinations_max)
     return fail(errc::invalid_argument, "that is more than " + std::to_string(acl_combinations_max)
                                             + " ACLs; use a prefix, or `troupe acl add`");
-  auto acls = grant.expand().and_then(command::check_new_acls);
+  auto acls = grant.expand().and_then(operations::check_new_acls);
   return acls
-      .and_then([&](const auto& all) { return command::add_acls(call.admin, all, call.arguments.flag("dry_run")); })
+      .and_then([&](const auto& all) { return operations::add_acls(call.admin, all, call.arguments.flag("dry_run")); })
       .map([&] { return acls_json(*acls); });
 }
 
@@ -120,7 +120,7 @@ result<json> post_acl_deletion(api_call& call) {
       wanted[std::string{field.name}] = call.arguments.text(field.name);
   for (const auto& acl : *acls)
     if (acl_json(acl) == wanted)
-      return command::remove_acls(call.admin, {acl}, call.arguments.flag("dry_run")).map(acls_json);
+      return operations::remove_acls(call.admin, {acl}, call.arguments.flag("dry_run")).map(acls_json);
   return fail(errc::not_found, "there is no such ACL");
 }
 

@@ -97,7 +97,7 @@ http_response console_service::serve(const console_request& request) {
   if (body)
     return json_response(*body);
   const auto& problem = body.error();
-  return naming_full_disks(refusal(http_status_of(problem.code), command::sentence_of(problem)),
+  return naming_full_disks(refusal(http_status_of(problem.code), operations::sentence_of(problem)),
                            full_disks_in(*request.view->image));
 }
 

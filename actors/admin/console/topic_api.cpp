@@ -139,7 +139,7 @@ result<json> post_topic(api_call& call) {
   if (!arguments.flag("dry_run"))
     return call.admin.create_topic(topic).map(acknowledged);
   return call.admin.create_topics({topic}, true).and_then(only_outcome).map([&] {
-    return json{{"warnings", command::new_topic_warnings(configs)}};
+    return json{{"warnings", operations::new_topic_warnings(configs)}};
   });
 }
 
@@ -150,21 +150,21 @@ result<json> post_topic_deletion(api_call& call) {
   if (!call.arguments.flag("dry_run"))
     return call.admin.delete_topic(*name).map(acknowledged);
   return call.admin.describe_topic(*name)
-      .and_then([&](const auto&) { return command::expected_topic_deletions(call.admin, {*name}); })
+      .and_then([&](const auto&) { return operations::expected_topic_deletions(call.admin, {*name}); })
       .and_then(only_outcome)
       .map([&] {
-        return json{{"warnings", command::topic_discards(call.admin, *name)}};
+        return json{{"warnings", operations::topic_discards(call.admin, *name)}};
       });
 }
 
 /// The first offsets to keep, none of them beyond its log's end.
 result<offset_map> offsets_to_keep(api_call& call, const admin_client::topic_info& topic) {
-  using kind = command::start_point::kind;
+  using kind = admin_requests::start_point::kind;
   const auto& arguments = call.arguments;
   if (arguments.has("offsets") + arguments.has("offset") + arguments.has("time_ms") + arguments.flag("all") != 1)
     return fail(errc::invalid_argument, "give exactly one of 'offsets', 'offset', 'time_ms' and 'all'");
   if (arguments.has("time_ms"))
-    return command::deletion_offsets(call.admin, topic, {kind::at_time, arguments.integer<std::int64_t>("time_ms")});
+    return operations::deletion_offsets(call.admin, topic, {kind::at_time, arguments.integer<std::int64_t>("time_ms")});
   auto ends = call.admin.list_offsets(topic, admin_client::latest);
   if (!ends || arguments.flag("all"))
     return ends;
@@ -191,8 +191,8 @@ result<json> post_record_deletion(api_call& call) {
   for (auto [partition, at] : *before)
     out["offsets"][std::to_string(partition.value())] = at.value();
   if (call.arguments.flag("dry_run"))
-    out["warnings"] = command::record_discards(call.admin, *topic, *before);
-  auto deleted = command::delete_records_before(call.admin, *topic, *before, call.arguments.flag("dry_run"));
+    out["warnings"] = operations::record_discards(call.admin, *topic, *before);
+  auto deleted = operations::delete_records_before(call.admin, *topic, *before, call.arguments.flag("dry_run"));
   if (!deleted)
     return fail(std::move(deleted));
   auto is_partial = std::ranges::any_of(*deleted, &admin_client::outcome::ok);
@@ -207,10 +207,11 @@ result<json> post_partitions(api_call& call) {
   const auto count = call.arguments.integer("partitions");
   const auto is_dry_run = call.arguments.flag("dry_run");
   return changeable_topic(call).and_then([&](const std::string& name) {
-    return command::add_partitions(call.admin, name, count, is_dry_run)
+    return operations::add_partitions(call.admin, name, count, is_dry_run)
         .and_then(&admin_client::outcome::to_result)
         .map([&] {
-          return is_dry_run ? json{{"warnings", command::partition_discards(call.admin, name, count)}} : acknowledged();
+          return is_dry_run ? json{{"warnings", operations::partition_discards(call.admin, name, count)}}
+                            : acknowledged();
         });
   });
 }

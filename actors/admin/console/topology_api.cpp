@@ -16,7 +16,7 @@ result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::act
   if (!call.has_time())
     return fail(errc::timed_out, "the request ran out of time");
   if (actor.is_queue())
-    return command::queue_lag(call.admin, actor.name);
+    return admin_requests::queue_lag(call.admin, actor.name);
   auto committed = call.admin.committed_offsets(actor.name);
   if (!committed)
     return fail(std::move(committed));
@@ -51,7 +51,7 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
               {"paused", actor.paused},
               {"is_queue", actor.is_queue()},
               {"problems", problems},
-              {"warnings", topology::actor_warnings(workers, actor, command::wall_ms_of(call.admin))}});
+              {"warnings", topology::actor_warnings(workers, actor, admin_requests::wall_ms_of(call.admin))}});
   return out;
 }
 
@@ -63,15 +63,15 @@ json letters_to_replay(api_call& call, const metadata::actor_definition& actor) 
     return {};
   const auto connection = client_connection(call);
   admin_client admin{connection.access(), {.timeout_ms = count_timeout_ms}};
-  const auto count = command::count_waiting_letters(admin, actor);
+  const auto count = application_support::count_waiting_letters(admin, actor);
   return count ? json(*count) : json();
 }
 
 result<json> get_actor(api_call& call) {
-  return command::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
-    return command::list_workers(call.admin).map([&](const auto& workers) {
+  return admin_requests::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
+    return admin_requests::list_workers(call.admin).map([&](const auto& workers) {
       auto out =
-          actor_json(call, actor, workers, command::actor_obstacles(actor, workers, full_disks_in(call.image())));
+          actor_json(call, actor, workers, operations::actor_obstacles(actor, workers, full_disks_in(call.image())));
       out["letters_to_replay"] = out["lag"].is_null() ? json() : letters_to_replay(call, actor);
       return out;
     });
@@ -85,8 +85,8 @@ result<json> get_topology(api_call& call) {
            {"errors", json::array()},
            {"omitted", 0}};
   std::set<std::string> topics;
-  auto actors = command::list_actors(call.admin);
-  auto workers = actors.and_then([&](const auto&) { return command::list_workers(call.admin); });
+  auto actors = admin_requests::list_actors(call.admin);
+  auto workers = actors.and_then([&](const auto&) { return admin_requests::list_workers(call.admin); });
   out["node_names"] = json::object();
   if (workers)
     for (const auto& host : *workers)
@@ -115,16 +115,16 @@ result<json> get_topology(api_call& call) {
   return out;
 }
 
-template <command::actor_control Control>
+template <admin_requests::actor_control Control>
 result<json> post_actor_control(api_call& call) {
-  return command::control_actor(call.admin, call.arguments.text("name"), Control, call.arguments.flag("dry_run"))
+  return admin_requests::control_actor(call.admin, call.arguments.text("name"), Control, call.arguments.flag("dry_run"))
       .map(acknowledged);
 }
 
 } // namespace
 
 route_list topology_api() {
-  using command::actor_control;
+  using admin_requests::actor_control;
   auto name = parameter::text("name").required();
   auto dry_run = parameter::flag("dry_run");
   return {{"topology", route_kind::read, get_topology},

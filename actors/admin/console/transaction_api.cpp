@@ -35,7 +35,7 @@ result<json> get_transactions(api_call& call) {
 }
 
 result<json> post_abort(api_call& call) {
-  return command::abort_transaction(call.admin, call.arguments.text("id"), call.arguments.flag("dry_run"))
+  return operations::abort_transaction(call.admin, call.arguments.text("id"), call.arguments.flag("dry_run"))
       .map(acknowledged);
 }
 

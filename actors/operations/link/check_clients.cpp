@@ -13,7 +13,7 @@
 #include <set>
 #include <troupe/security_admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -22,7 +22,7 @@ void check_group_configs(link_check& check, const std::string& group) {
   using entries = std::vector<admin_client::config_entry>;
   auto here = check.destination.describe_configs(resource).value_or(entries{});
   const auto there = check.source.describe_configs(resource);
-  if (!there && is_unavailable(there.error()))
+  if (!there && admin_requests::is_unavailable(there.error()))
     check.add(finding_severity::warning, "group", group, "its configs could not be checked: " + there.error().detail);
   for (const auto& entry : there.value_or(entries{}))
     if (auto own = std::ranges::find(here, entry.name, &admin_client::config_entry::name);
@@ -192,4 +192,4 @@ void check_source_security(link_check& check) {
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,13 +6,13 @@
 
 #include <span>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
 constexpr std::size_t validated_topics_max = 500;
 
-void check_name_conflict(link_check& check, const checked_topic& topic, const links::overview& mirrors) {
+void check_name_conflict(link_check& check, const checked_topic& topic, const mirror::overview& mirrors) {
   const auto& name = topic.info.name;
   auto own = std::ranges::find(mirrors.topics, name, &wire::described_mirror::name);
   if (own == mirrors.topics.end() || own->source_topic_id != topic.info.id)
@@ -114,7 +114,7 @@ result<void> check_new_mirrors(link_check& check) {
     else
       taken.push_back(topic.info.name);
   }
-  auto mirrors = describe_links(check.destination, {.topics = taken});
+  auto mirrors = admin_requests::describe_links(check.destination, {.topics = taken});
   if (!mirrors)
     return fail(std::move(mirrors));
   for (std::size_t first = 0; first < fresh.size(); first += validated_topics_max)
@@ -151,4 +151,4 @@ void check_disk_space(link_check& check) {
                   + bytes_for_people(static_cast<double>(usable)) + " are free");
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

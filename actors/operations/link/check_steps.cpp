@@ -5,7 +5,7 @@
 #include "runtime/mirror/source_access.hpp"
 #include <filesystem>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -15,7 +15,7 @@ void check_brokers_reach_source(link_check& check) {
                                    .settings = mirror::convert_settings<wire::link_settings_fields>(check.settings),
                                    .validate_only = true};
   request.settings.source_config = std::filesystem::path{check.settings.source_config}.filename().string();
-  if (auto valid = alter_link(check.destination, metadata::link_action::create, request); !valid)
+  if (auto valid = admin_requests::alter_link(check.destination, metadata::link_action::create, request); !valid)
     check.add(check.settings.source_config.empty() ? finding_severity::error : finding_severity::warning, "create", "",
               "`troupe link create` would fail: " + valid.error().detail);
 }
@@ -23,7 +23,7 @@ void check_brokers_reach_source(link_check& check) {
 } // namespace
 
 result<void> run_link_checks(link_check& check) {
-  if (auto own = describe_links(check.destination, {.topics = std::vector<std::string>{}}); !own)
+  if (auto own = admin_requests::describe_links(check.destination, {.topics = std::vector<std::string>{}}); !own)
     return fail(std::move(own));
   auto versions = check.source.call_any<wire::api_versions_response>(wire::api_versions_request{"troupe-link", "1"});
   if (!versions)
@@ -49,4 +49,4 @@ result<void> run_link_checks(link_check& check) {
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "actors/operations/number_text.hpp"
 #include "runtime/metadata/link_state.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 enum class finding_severity : std::uint8_t {
   error,   ///< the link cannot copy something that it selects
@@ -70,4 +70,4 @@ void check_source_groups(link_check& check);
 /// ACLs, SCRAM users and quotas.
 void check_source_security(link_check& check);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -10,7 +10,7 @@
 
 #include <mutex>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -148,4 +148,4 @@ void check_source_partitions(link_check& check) {
   }
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

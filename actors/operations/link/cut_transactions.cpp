@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -75,4 +75,4 @@ result<std::vector<transactional_batch>> batches_before_cut(log_reader& log, off
   return found;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

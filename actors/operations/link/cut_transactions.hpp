@@ -3,10 +3,10 @@
 
 #include "actors/operations/link/log_reader.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// The batches before `cut`, in order, of the transactions that go on after it and were not aborted. It reads the log
 /// from `cut` to its end, and backwards only as far as those transactions may reach.
 result<std::vector<transactional_batch>> batches_before_cut(log_reader& log, offset cut);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,11 +3,11 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "runtime/tier/wire_state.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
-void add_topic_gaps(const wire::describe_tiers_response::topic& topic, links::loss_plan& plan) {
+void add_topic_gaps(const wire::describe_tiers_response::topic& topic, mirror::loss_plan& plan) {
   const auto losses_before = plan.losses.size();
   auto is_unknown = topic.error_code != 0;
   for (const auto& one : topic.partitions) {
@@ -26,10 +26,10 @@ void add_topic_gaps(const wire::describe_tiers_response::topic& topic, links::lo
 
 } // namespace
 
-result<links::loss_plan> add_failback_gaps(admin_client& admin, links::loss_plan plan) {
+result<mirror::loss_plan> add_failback_gaps(admin_client& admin, mirror::loss_plan plan) {
   auto kept = plan.topics;
   std::erase_if(kept, [&](const auto& topic) { return std::ranges::count(plan.copied_again, topic) > 0; });
-  auto tiers = describe_tiers(admin, std::move(kept));
+  auto tiers = admin_requests::describe_tiers(admin, std::move(kept));
   if (!tiers && tiers.error() != errc::invalid_config) // which means that there is no object store
     return fail(std::move(tiers));
   if (tiers)
@@ -38,4 +38,4 @@ result<links::loss_plan> add_failback_gaps(admin_client& admin, links::loss_plan
   return plan;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,9 +5,9 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Adds the gaps of the tiered topics that keep their logs, or a warning if a partition's gaps are unknown.
-result<links::loss_plan> add_failback_gaps(admin_client& admin, links::loss_plan plan);
+result<mirror::loss_plan> add_failback_gaps(admin_client& admin, mirror::loss_plan plan);
 
-} // namespace troupe::command
+} // namespace troupe::operations

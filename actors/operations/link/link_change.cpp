@@ -3,12 +3,12 @@
 #include "actors/operations/link/failback_gaps.hpp"
 #include "actors/operations/number_text.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
 /// Replaces the reported ends of the ranges to discard by the logs' current bounds, and drops the empty ranges.
-result<links::loss_plan> measure_losses(admin_client& admin, links::loss_plan plan) {
+result<mirror::loss_plan> measure_losses(admin_client& admin, mirror::loss_plan plan) {
   std::map<std::string, std::pair<admin_client::partition_offsets, admin_client::partition_offsets>> bounds;
   for (auto& loss : plan.losses) {
     if (!loss.is_discarded)
@@ -24,21 +24,21 @@ result<links::loss_plan> measure_losses(admin_client& admin, links::loss_plan pl
     loss.from = std::max(loss.from, starts[partition_id{loss.partition}].value());
     loss.until = ends[partition_id{loss.partition}].value();
   }
-  std::erase_if(plan.losses, [](const links::loss& loss) { return loss.is_discarded && loss.from >= loss.until; });
+  std::erase_if(plan.losses, [](const mirror::loss& loss) { return loss.is_discarded && loss.from >= loss.until; });
   return plan;
 }
 
-result<links::loss_plan> restart_losses(admin_client& admin, metadata::link_action action,
-                                        const links::link_status& status) {
+result<mirror::loss_plan> restart_losses(admin_client& admin, metadata::link_action action,
+                                         const mirror::link_status& status) {
   if (action == metadata::link_action::repair)
-    return measure_losses(admin, links::plan_repair(status));
-  return measure_losses(admin, links::plan_failback(status)).and_then([&](const auto& plan) {
+    return measure_losses(admin, mirror::plan_repair(status));
+  return measure_losses(admin, mirror::plan_failback(status)).and_then([&](const auto& plan) {
     return add_failback_gaps(admin, plan);
   });
 }
 
-result<void> send_restarts(const link_selection& link, admin_client& admin, const links::link_status& status,
-                           const links::loss_plan& plan, bool validate_only) {
+result<void> send_restarts(const link_selection& link, admin_client& admin, const mirror::link_status& status,
+                           const mirror::loss_plan& plan, bool validate_only) {
   wire::alter_link_request repair{.name = link.name, .validate_only = validate_only};
   for (const auto& topic : status.topics) {
     if (topic.restart || !std::ranges::binary_search(plan.topics, topic.name))
@@ -48,16 +48,17 @@ result<void> send_restarts(const link_selection& link, admin_client& admin, cons
     for (const auto& one : topic.partitions)
       seen.push_back(one.fault() == metadata::mirror_fault::none ? INT64_MAX : one.described.fault_from);
   }
-  auto done = repair.topics.empty() ? result<void>{} : alter_link(admin, metadata::link_action::repair, repair);
+  auto done =
+      repair.topics.empty() ? result<void>{} : admin_requests::alter_link(admin, metadata::link_action::repair, repair);
   if (!done || plan.restarts.empty())
     return done;
-  return alter_link(admin, metadata::link_action::restart,
-                    {.name = link.name, .restarts = plan.restarts, .validate_only = validate_only});
+  return admin_requests::alter_link(admin, metadata::link_action::restart,
+                                    {.name = link.name, .restarts = plan.restarts, .validate_only = validate_only});
 }
 
 /// Carries out a repair or a failback, unless it would by now lose other records than those that were shown.
 result<void> restart_mirrors(const link_selection& link, admin_client& admin, metadata::link_action action,
-                             const links::loss_plan& shown) {
+                             const mirror::loss_plan& shown) {
   auto status = read_link(admin, link);
   auto groups =
       status.and_then([&](const auto& read) { return plan_group_changes(admin, shown, read.link.rewinds_groups); });
@@ -70,8 +71,8 @@ result<void> restart_mirrors(const link_selection& link, admin_client& admin, me
   return send_restarts(link, admin, *status, shown, false).and_then([&] { return reset_share_groups(admin, *groups); });
 }
 
-std::string why_no_failback(const links::link_status& status) {
-  if (!status.topics.empty() && std::ranges::all_of(status.topics, &links::topic_status::is_mirror))
+std::string why_no_failback(const mirror::link_status& status) {
+  if (!status.topics.empty() && std::ranges::all_of(status.topics, &mirror::topic_status::is_mirror))
     return "nothing to fail back: the topics are already mirrors of the link's source; to make them "
            "writable here, run `troupe link promote "
            + status.link.name + '`';
@@ -81,15 +82,15 @@ std::string why_no_failback(const links::link_status& status) {
 }
 
 result<void> send_link_deletion(admin_client& admin, const link_change& change, bool validate_only) {
-  return alter_link(
+  return admin_requests::alter_link(
       admin, change.action,
       {.name = change.link.name, .deletes_mirrors = !change.losses.topics.empty(), .validate_only = validate_only});
 }
 
 } // namespace
 
-link_change plan_link_failover(admin_client& admin, const link_selection& link, const links::link_status& status) {
-  link_change change{metadata::link_action::failover, link, links::plan_failover(status)};
+link_change plan_link_failover(admin_client& admin, const link_selection& link, const mirror::link_status& status) {
+  link_change change{metadata::link_action::failover, link, mirror::plan_failover(status)};
   const auto& topics = change.losses.topics;
   if (topics.empty() && (status.link.is_promoted || !link.patterns.empty()))
     return change;
@@ -130,7 +131,7 @@ result<link_change> plan_link_restart(admin_client& admin, const link_selection&
 
 result<link_change> plan_link_deletion(admin_client& admin, const link_selection& link, bool deletes_mirrors) {
   const auto status = read_link(admin, link);
-  auto losses = status.map(links::plan_deletion);
+  auto losses = status.map(mirror::plan_deletion);
   if (!losses)
     return fail(std::move(losses));
   auto mirrors = counted(losses->topics.size(), "mirror");
@@ -144,7 +145,7 @@ result<link_change> plan_link_deletion(admin_client& admin, const link_selection
     mirrors += " with an unknown number of records";
   link_change change{metadata::link_action::remove, link, measured.value_or(*losses),
                      losses->topics.empty() ? "" : "deletes " + mirrors};
-  change.remark = links::pruning_advice(*status);
+  change.remark = mirror::pruning_advice(*status);
   change.groups = plan_group_changes(admin, change.losses, true).value_or(group_changes{});
   change.verdict = send_link_deletion(admin, change, true);
   return change;
@@ -161,15 +162,16 @@ result<void> apply_link_change(admin_client& admin, const link_change& change, l
 }
 
 result<std::vector<std::string>> set_link_paused(admin_client& admin, const link_selection& link,
-                                                 const links::link_status& status, bool is_paused, bool validate_only) {
-  auto topics = links::plan_failover(status).topics;
+                                                 const mirror::link_status& status, bool is_paused,
+                                                 bool validate_only) {
+  auto topics = mirror::plan_failover(status).topics;
   if (topics.empty() && (!link.patterns.empty() || status.link.is_promoted))
     return fail(errc::invalid_request, "none of the topics is a mirror; see `troupe link status " + link.name + '`');
-  return alter_link(admin, is_paused ? metadata::link_action::pause : metadata::link_action::resume,
-                    {.name = link.name,
-                     .topics = link.patterns.empty() ? link.patterns : topics,
-                     .validate_only = validate_only})
+  return admin_requests::alter_link(admin, is_paused ? metadata::link_action::pause : metadata::link_action::resume,
+                                    {.name = link.name,
+                                     .topics = link.patterns.empty() ? link.patterns : topics,
+                                     .validate_only = validate_only})
       .map([&] { return topics; });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,19 +4,19 @@
 #include "actors/operations/link/link_closing.hpp"
 #include "actors/operations/link/link_groups.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct link_change {
   metadata::link_action action; ///< failover, repair, restart for a failback, or remove
   link_selection link;
-  links::loss_plan losses{};
+  mirror::loss_plan losses{};
   std::string effect{}; ///< "deletes 2 mirrors"; empty if there is nothing to confirm
   std::string remark{};
   group_changes groups{};
   result<void> verdict{}; ///< of the checks that come after the losses are known
 };
 
-link_change plan_link_failover(admin_client& admin, const link_selection& link, const links::link_status& status);
+link_change plan_link_failover(admin_client& admin, const link_selection& link, const mirror::link_status& status);
 /// A repair or a failback, from a new sync round.
 result<link_change> plan_link_restart(admin_client& admin, const link_selection& link, metadata::link_action action,
                                       link_poller&& watch);
@@ -25,6 +25,6 @@ result<void> apply_link_change(admin_client& admin, const link_change& change, l
 
 /// Pauses or resumes. Returns the mirrors.
 result<std::vector<std::string>> set_link_paused(admin_client& admin, const link_selection& link,
-                                                 const links::link_status& status, bool is_paused, bool validate_only);
+                                                 const mirror::link_status& status, bool is_paused, bool validate_only);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -16,26 +16,27 @@ result<void> prepare_promotion(admin_client& admin, const link_selection& link, 
   if (!read)
     return read;
   // Waiting is no use to a user who may not promote. Other obstacles are reported later, in more detail.
-  auto allowed = alter_link(admin, metadata::link_action::promote, {.name = link.name, .validate_only = true});
+  auto allowed =
+      admin_requests::alter_link(admin, metadata::link_action::promote, {.name = link.name, .validate_only = true});
   return !allowed && allowed.error() == errc::permission_denied ? allowed : result<void>{};
 }
 
-result<std::vector<links::problem>> await_promotable(link_poller& watch, bool checks_once) {
+result<std::vector<mirror::problem>> await_promotable(link_poller& watch, bool checks_once) {
   if (watch.status().link.is_paused)
-    return links::promotion_obstacles(watch.status(), watch.status());
-  std::vector<links::problem> obstacles;
+    return mirror::promotion_obstacles(watch.status(), watch.status());
+  std::vector<mirror::problem> obstacles;
   auto round = watch.await_round();
   while (round) {
     auto first = watch.status();
     if (round = watch.await_round(); !round)
       break;
-    obstacles = links::promotion_obstacles(first, watch.status());
-    if (obstacles.empty() || checks_once || std::ranges::any_of(obstacles, &links::problem::has_failed))
+    obstacles = mirror::promotion_obstacles(first, watch.status());
+    if (obstacles.empty() || checks_once || std::ranges::any_of(obstacles, &mirror::problem::has_failed))
       return obstacles;
     watch.waits_for("waiting: " + obstacles.front().text());
   }
   if (obstacles.empty() && !watch.status().has_complete_round())
-    obstacles = links::promotion_obstacles(watch.status(), watch.status());
+    obstacles = mirror::promotion_obstacles(watch.status(), watch.status());
   if (round.error() == errc::timed_out && !obstacles.empty())
     return obstacles;
   return fail(std::move(round));
@@ -48,19 +49,19 @@ result<promotion_plan> plan_promotion(admin_client& admin, const link_selection&
   if (auto allowed = prepare_promotion(admin, link, watch); !allowed)
     return fail(std::move(allowed));
   const auto& status = watch.status();
-  auto is_closed = [&](const links::topic_status& topic) {
-    return topic.state == links::topic_state::promoted || (topic.is_closing() && !checks_once);
+  auto is_closed = [&](const mirror::topic_status& topic) {
+    return topic.state == mirror::topic_state::promoted || (topic.is_closing() && !checks_once);
   };
   auto has_begun = !status.topics.empty() && std::ranges::all_of(status.topics, is_closed);
-  return (has_begun ? std::vector<links::problem>{} : await_promotable(watch, checks_once))
+  return (has_begun ? std::vector<mirror::problem>{} : await_promotable(watch, checks_once))
       .map([&](const auto& obstacles) {
-        auto topics = links::plan_failover(status).topics;
+        auto topics = mirror::plan_failover(status).topics;
         return promotion_plan{topics, obstacles, status.link.sync.value_or(wire::link_sync_report{}).notes,
                               topics.empty() && (status.link.is_promoted || !link.patterns.empty())};
       });
 }
 
-nlohmann::ordered_json losses_json(const links::loss_plan& plan) {
+nlohmann::ordered_json losses_json(const mirror::loss_plan& plan) {
   using nlohmann::ordered_json;
   auto rows = ordered_json::array();
   for (const auto& loss : plan.losses)
@@ -77,7 +78,7 @@ result<void> request_closing(admin_client& admin, const link_selection& link, me
                              const std::vector<std::string>& topics, bool validate_only) {
   if (topics.empty() && !link.patterns.empty()) // an empty list would mean the whole link
     return {};
-  return alter_link(
+  return admin_requests::alter_link(
       admin, action,
       {.name = link.name, .topics = link.patterns.empty() ? link.patterns : topics, .validate_only = validate_only});
 }
@@ -89,8 +90,8 @@ result<void> close_mirrors(admin_client& admin, const link_selection& link, meta
     return sent;
   const std::set<std::string> awaited{topics.begin(), topics.end()};
   watch.waits_for("waiting for the topics to become writable");
-  auto closed = watch.await([&](const links::link_status& now) {
-    return std::ranges::none_of(now.topics, [&](const links::topic_status& topic) {
+  auto closed = watch.await([&](const mirror::link_status& now) {
+    return std::ranges::none_of(now.topics, [&](const mirror::topic_status& topic) {
       return topic.is_mirror && (link.patterns.empty() || awaited.contains(topic.name));
     });
   });
@@ -102,4 +103,4 @@ result<void> close_mirrors(admin_client& admin, const link_selection& link, meta
   return closed;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

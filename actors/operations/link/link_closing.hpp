@@ -6,11 +6,11 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct promotion_plan {
   std::vector<std::string> topics;
-  std::vector<links::problem> obstacles; ///< that remain when waiting has ended
+  std::vector<mirror::problem> obstacles; ///< that remain when waiting has ended
   std::vector<std::string> notes;
   bool was_promoted = false;
 };
@@ -19,7 +19,7 @@ struct promotion_plan {
 result<promotion_plan> plan_promotion(admin_client& admin, const link_selection& link, link_poller& watch,
                                       bool checks_once);
 
-nlohmann::ordered_json losses_json(const links::loss_plan& plan);
+nlohmann::ordered_json losses_json(const mirror::loss_plan& plan);
 
 /// Asks the controller to promote or fail over `topics`, or the whole link if it is selected without patterns.
 result<void> request_closing(admin_client& admin, const link_selection& link, metadata::link_action action,
@@ -29,4 +29,4 @@ result<void> request_closing(admin_client& admin, const link_selection& link, me
 result<void> close_mirrors(admin_client& admin, const link_selection& link, metadata::link_action action,
                            const std::vector<std::string>& topics, link_poller& watch);
 
-} // namespace troupe::command
+} // namespace troupe::operations

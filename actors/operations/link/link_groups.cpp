@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
 class group_change_planner {
 public:
-  group_change_planner(const links::loss_plan& plan, bool rewinds_groups)
+  group_change_planner(const mirror::loss_plan& plan, bool rewinds_groups)
       : plan_(plan), rewinds_groups_(rewinds_groups) {}
 
   void add(const admin_client::group_listing& group, const admin_client::topic_offsets& offsets) {
@@ -25,7 +25,7 @@ private:
   void add(changed_offset one, const std::vector<std::int64_t>& limits) {
     auto index = static_cast<std::size_t>(one.partition.value());
     auto is_copied_again = std::ranges::count(plan_.copied_again, one.topic) > 0;
-    auto is_discarded = [&](const links::loss& loss) {
+    auto is_discarded = [&](const mirror::loss& loss) {
       return loss.is_discarded && loss.topic == one.topic && loss.partition == one.partition.value();
     };
     if (index < limits.size())
@@ -45,13 +45,13 @@ private:
       changes.offsets.push_back(std::move(one));
   }
 
-  const links::loss_plan& plan_;
+  const mirror::loss_plan& plan_;
   bool rewinds_groups_;
 };
 
 } // namespace
 
-result<group_changes> plan_group_changes(admin_client& admin, const links::loss_plan& plan, bool rewinds_groups) {
+result<group_changes> plan_group_changes(admin_client& admin, const mirror::loss_plan& plan, bool rewinds_groups) {
   auto groups = plan.offset_changes.empty() ? std::vector<admin_client::group_listing>{} : admin.list_groups();
   if (!groups)
     return fail(std::move(groups));
@@ -84,4 +84,4 @@ result<void> reset_share_groups(admin_client& admin, const group_changes& change
                                   + failures);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

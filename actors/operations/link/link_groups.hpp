@@ -5,7 +5,7 @@
 #include "runtime/mirror/report/losses.hpp"
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct changed_offset {
   std::string group;
@@ -24,8 +24,8 @@ struct group_changes {
 };
 
 /// `rewinds_groups`: see wire::described_link. Error group_not_empty: a share group's offsets could not be set.
-result<group_changes> plan_group_changes(admin_client& admin, const links::loss_plan& plan, bool rewinds_groups);
+result<group_changes> plan_group_changes(admin_client& admin, const mirror::loss_plan& plan, bool rewinds_groups);
 
 result<void> reset_share_groups(admin_client& admin, const group_changes& changes);
 
-} // namespace troupe::command
+} // namespace troupe::operations

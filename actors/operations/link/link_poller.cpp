@@ -4,22 +4,22 @@
 #include "config/text/quantity.hpp"
 #include "runtime/metadata/link_settings.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 link_poller::link_poller(admin_client& admin, link_selection link, std::int64_t give_up_ms, observer on_wait)
     : admin_(admin), link_(std::move(link)), give_up_ms_(give_up_ms), on_wait_(std::move(on_wait)),
       timer_(&admin, give_up_ms) {}
 
-result<void> link_poller::await(const std::function<bool(const links::link_status&)>& is_done) {
+result<void> link_poller::await(const std::function<bool(const mirror::link_status&)>& is_done) {
   for (;;) {
     auto asked_at_ms = timer_.elapsed_ms();
-    auto read = describe_link(admin_, link_.name, link_.patterns);
+    auto read = admin_requests::describe_link(admin_, link_.name, link_.patterns);
     if (read) {
       status_ = std::move(*read);
       read_at_ms_ = asked_at_ms;
       if (is_done(status_))
         return {};
-    } else if (!is_unavailable(read.error()) || read_at_ms_ < 0 || has_timed_out()) {
+    } else if (!admin_requests::is_unavailable(read.error()) || read_at_ms_ < 0 || has_timed_out()) {
       return fail(std::move(read));
     }
     if (has_timed_out())
@@ -35,12 +35,12 @@ result<void> link_poller::await(const std::function<bool(const links::link_statu
 }
 
 result<void> link_poller::await_round() {
-  return await([this, called_at_ms = timer_.elapsed_ms()](const links::link_status& now) {
+  return await([this, called_at_ms = timer_.elapsed_ms()](const mirror::link_status& now) {
     return now.link.sync && read_at_ms_ - now.link.sync->age_ms > called_at_ms;
   });
 }
 
-result<void> check_link_selection(const links::link_status& status, const std::vector<std::string>& patterns) {
+result<void> check_link_selection(const mirror::link_status& status, const std::vector<std::string>& patterns) {
   for (const auto& pattern : patterns) {
     const metadata::name_filter filter{{pattern}};
     if (std::ranges::none_of(status.topics, [&](const auto& topic) { return filter.matches(topic.name); }))
@@ -50,20 +50,20 @@ result<void> check_link_selection(const links::link_status& status, const std::v
   return {};
 }
 
-result<links::link_status> read_link(admin_client& admin, const link_selection& link) {
-  auto status = describe_link(admin, link.name, link.patterns);
+result<mirror::link_status> read_link(admin_client& admin, const link_selection& link) {
+  auto status = admin_requests::describe_link(admin, link.name, link.patterns);
   if (auto selected = status ? check_link_selection(*status, link.patterns) : result<void>{}; !selected)
     return fail(std::move(selected));
   return status;
 }
 
-links::link_status first_round_of(admin_client& admin, const link_selection& link) {
+mirror::link_status first_round_of(admin_client& admin, const link_selection& link) {
   link_poller watch{admin, link, 5'000};
-  if (!watch.await([](const links::link_status& now) { return now.link.sync.has_value(); }))
+  if (!watch.await([](const mirror::link_status& now) { return now.link.sync.has_value(); }))
     return {};
   auto status = watch.status();
-  std::erase_if(status.problems, [](const links::problem& one) { return !one.has_failed; });
+  std::erase_if(status.problems, [](const mirror::problem& one) { return !one.has_failed; });
   return status;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

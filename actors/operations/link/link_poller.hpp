@@ -4,7 +4,7 @@
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct link_selection {
   std::string name;
@@ -19,11 +19,11 @@ public:
   link_poller(admin_client& admin, link_selection link, std::int64_t give_up_ms, observer on_wait = {});
 
   /// Of the chosen topics, as last read.
-  const links::link_status& status() const { return status_; }
+  const mirror::link_status& status() const { return status_; }
   bool has_timed_out() const { return timer_.has_expired(); }
 
   /// Reads until `is_done`. Error timed_out: it is time to give up. Brokers may be unavailable in between.
-  result<void> await(const std::function<bool(const links::link_status&)>& is_done);
+  result<void> await(const std::function<bool(const mirror::link_status&)>& is_done);
   /// Waits for a sync round that begins after this call.
   result<void> await_round();
   /// Shown as progress while it waits.
@@ -36,17 +36,17 @@ private:
   observer on_wait_;
   poll_timer timer_;
   std::int64_t read_at_ms_ = -1; ///< before the requests for `status_` were sent
-  links::link_status status_;
+  mirror::link_status status_;
   std::string awaited_ = "waiting for the link's next sync round";
 };
 
 /// Error not_found: one of the patterns matches none of the topics.
-result<void> check_link_selection(const links::link_status& status, const std::vector<std::string>& patterns);
+result<void> check_link_selection(const mirror::link_status& status, const std::vector<std::string>& patterns);
 
 /// The status of the chosen topics, with that check.
-result<links::link_status> read_link(admin_client& admin, const link_selection& link);
+result<mirror::link_status> read_link(admin_client& admin, const link_selection& link);
 
 /// Of a new link, with only those problems that are failures. Empty if the round takes more than some seconds.
-links::link_status first_round_of(admin_client& admin, const link_selection& link);
+mirror::link_status first_round_of(admin_client& admin, const link_selection& link);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -352,4 +352,4 @@ result<log_comparison> compare_logs(log_reader& source, log_reader& mirror, cons
   return log_comparer{source, mirror, rules}.run();
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 
 #include "actors/operations/link/log_reader.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct comparison_rules {
   bool is_compacted = false; ///< on either side
@@ -36,4 +36,4 @@ struct log_comparison {
 
 result<log_comparison> compare_logs(log_reader& source, log_reader& mirror, const comparison_rules& rules);
 
-} // namespace troupe::command
+} // namespace troupe::operations

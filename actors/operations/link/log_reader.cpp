@@ -4,7 +4,7 @@
 #include "runtime/client/open_batches.hpp"
 #include "runtime/wire/fetch.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -115,4 +115,4 @@ result<log_chunk> cluster_log_reader::read(offset from, bool read_committed) {
   return admin_routing{admin_}.to_leaders(topic_, send).map([&] { return std::move(chunk); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

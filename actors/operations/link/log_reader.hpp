@@ -4,7 +4,7 @@
 #include <troupe/admin.hpp>
 #include <troupe/record_batch.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct log_bounds {
   offset start{0};
@@ -66,4 +66,4 @@ inline admin_client::topic_info single_partition(const admin_client::topic_info&
   return {topic.name, topic.id, topic.is_internal, {topic.partitions.at(index)}};
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 error at_the_source(error problem) {
   problem.detail = "at the source: " + (problem.detail.empty() ? problem.message() : problem.detail);
@@ -51,4 +51,4 @@ std::int64_t config_number(const described_configs& topic, std::string_view name
   return number;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -7,7 +7,7 @@
 #include "runtime/wire/describe_configs.hpp"
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// How many partitions or groups are read at a time.
 constexpr std::size_t source_readers_max = 8;
@@ -30,4 +30,4 @@ std::string config_value(const described_configs& topic, std::string_view name);
 /// -1 if it is not there.
 std::int64_t config_number(const described_configs& topic, std::string_view name);
 
-} // namespace troupe::command
+} // namespace troupe::operations

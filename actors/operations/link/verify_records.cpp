@@ -5,7 +5,7 @@
 
 #include <mutex>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -98,4 +98,4 @@ void compare_records(const verified_link& link, bool is_sampled, progress_sink& 
   }
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct link_difference {
   std::string kind; ///< "topic", "partitions", "config", "record", "group" or "failure"
@@ -61,4 +61,4 @@ result<structure_comparison> compare_structure(const verified_link& link);
 /// Adds the counts to the topics, and each partition's first difference.
 void compare_records(const verified_link& link, bool is_sampled, progress_sink& shown, structure_comparison& found);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -9,7 +9,7 @@
 #include "runtime/mirror/descriptions.hpp"
 #include "runtime/mirror/topic_plan.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -47,7 +47,7 @@ private:
   }
 
   result<void> pair_topics() {
-    auto all = describe_links(link_.destination, {link_.name});
+    auto all = admin_requests::describe_links(link_.destination, {link_.name});
     if (!all)
       return fail(std::move(all));
     if (all->links.empty())
@@ -223,4 +223,4 @@ result<structure_comparison> compare_structure(const verified_link& link) {
   }
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -2,7 +2,7 @@
 
 #include "runtime/metadata/actor_definition.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -102,4 +102,4 @@ result<std::set<std::string>> align_changelogs(backup& source, const saved_group
   return unaligned;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Whether the partition has committed records in [from, end).
 using record_probe = std::function<result<bool>(const stored_partition&, offset from, offset end)>;
@@ -19,4 +19,4 @@ void shorten_partition(stored_partition& partition, offset end);
 result<std::set<std::string>> align_changelogs(backup& source, const saved_groups& groups,
                                                const record_probe& has_records);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -53,4 +53,4 @@ result<damaged_backups> check_backups(const backup_reader& reader, backup& sourc
   return damaged;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

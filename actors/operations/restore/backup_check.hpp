@@ -4,9 +4,9 @@
 #include "actors/operations/restore/restore_plan.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Shortens each damaged partition to the records before the damage. Skips the manifests in `intact`, and adds to them.
 result<damaged_backups> check_backups(const backup_reader& reader, backup& source, std::set<std::string>& intact);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -13,7 +13,7 @@ constexpr std::int64_t pause_poll_ms = 100;
 /// One of the plan's paused actors that still has a group member or an instance at work; empty if none has.
 result<std::string> first_active_actor(admin_client& admin, const restore_plan& plan) {
   auto groups = admin.list_groups();
-  auto workers = groups.and_then([&](const auto&) { return list_workers(admin); });
+  auto workers = groups.and_then([&](const auto&) { return admin_requests::list_workers(admin); });
   if (!workers)
     return fail(std::move(workers));
   std::set<std::string> active;
@@ -76,13 +76,14 @@ result<void> pause_target_actors(admin_client& admin, const restore_plan& plan, 
                                  progress_sink& shown) {
   result<void> paused;
   for (const auto& actor : plan.pauses)
-    paused = paused.and_then([&] { return control_actor(admin, actor.name, actor_control::pause); });
+    paused = paused.and_then(
+        [&] { return admin_requests::control_actor(admin, actor.name, admin_requests::actor_control::pause); });
   if (paused && !plan.pauses.empty())
     paused = await_paused_actors(admin, plan, timeout_ms, shown);
   if (paused) // an actor that has lost some offsets must not be resumed
     return forget_rewound_offsets(admin, plan);
   for (const auto& actor : plan.pauses)
-    if (!control_actor(admin, actor.name, actor_control::resume))
+    if (!admin_requests::control_actor(admin, actor.name, admin_requests::actor_control::resume))
       paused.error().detail += "; actor '" + actor.name + "' may still be paused";
   return paused;
 }
@@ -91,7 +92,7 @@ void start_restored_actors(admin_client& admin, const restore_plan& plan, const 
                            const std::set<std::string>& failed_groups, restore_outcome& outcome) {
   for (const auto& actor : plan.actors) {
     auto created = check_actor_may_start(plan, actor.name, actor.topics, topics, failed_groups).and_then([&] {
-      return alter_actor(admin, actor.name, {actor.configs.begin(), actor.configs.end()});
+      return admin_requests::alter_actor(admin, actor.name, {actor.configs.begin(), actor.configs.end()});
     });
     if (created)
       ++outcome.actors;
@@ -102,7 +103,7 @@ void start_restored_actors(admin_client& admin, const restore_plan& plan, const 
     if (!actor.resumes)
       continue;
     auto resumed = check_actor_may_start(plan, actor.name, actor.topics, topics, failed_groups).and_then([&] {
-      return control_actor(admin, actor.name, actor_control::resume);
+      return admin_requests::control_actor(admin, actor.name, admin_requests::actor_control::resume);
     });
     if (!resumed)
       outcome.problems.push_back("actor '" + actor.name + "' stays paused: " + sentence_of(resumed.error())
@@ -110,4 +111,4 @@ void start_restored_actors(admin_client& admin, const restore_plan& plan, const 
   }
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

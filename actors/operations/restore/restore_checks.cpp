@@ -7,7 +7,7 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/wire/offset_for_leader_epoch.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -132,4 +132,4 @@ std::vector<std::string> rehearse_restore(admin_client& admin, restore_plan& pla
   return foreseen.problems;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/operations/tier/backup_reader.hpp"
 #include "actors/operations/tier/borrowed_objects.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -76,4 +76,4 @@ void await_own_backups(admin_client& admin, objects::object_store& store, const 
                                + sentence_of(listed.error()));
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -17,7 +17,7 @@
 
 #include <troupe/security_admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -92,15 +92,16 @@ result<std::string> topic_config_value(admin_client& admin, const std::string& t
 
 result<restore_target> look_at_target(admin_client& admin, const admin_client::cluster_info& cluster,
                                       const opened_store& store) {
-  auto actors = check_cluster_store(admin, cluster.id, store).and_then([&] { return list_actors(admin); });
+  auto actors =
+      check_cluster_store(admin, cluster.id, store).and_then([&] { return admin_requests::list_actors(admin); });
   if (!actors)
     return fail(std::move(actors));
   auto acls = security_admin{admin}.list_acls({metadata::acl_resource::cluster});
   if (!acls && acls.error() != errc::security_disabled)
     return fail(std::move(acls));
-  auto tiers = describe_tiers(admin, std::vector<std::string>{});
-  auto deleted_users = tiers.and_then([&](const auto&) { return names_deleted(admin, "user"); });
-  auto deleted_acls = deleted_users.and_then([&](const auto&) { return names_deleted(admin, "acl"); });
+  auto tiers = admin_requests::describe_tiers(admin, std::vector<std::string>{});
+  auto deleted_users = tiers.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "user"); });
+  auto deleted_acls = deleted_users.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "acl"); });
   if (!deleted_acls)
     return fail(std::move(deleted_acls));
   return restore_target{.cluster_id = cluster.id,
@@ -230,4 +231,4 @@ result<restore_source> read_restore_source(objects::object_store& store, const s
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

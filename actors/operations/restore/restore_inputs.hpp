@@ -4,7 +4,7 @@
 #include "actors/operations/restore/restore_plan.hpp"
 #include "actors/operations/tier/cluster_store.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Also checks that the cluster's brokers use `store`. Leaves `topics` empty.
 result<restore_target> look_at_target(admin_client& admin, const admin_client::cluster_info& cluster,
@@ -29,4 +29,4 @@ void find_target_schemas(admin_client& admin, const restore_source& source, rest
 result<restore_source> read_restore_source(objects::object_store& store, const std::string& cluster,
                                            const restore_choices& choices, std::set<std::string>* intact = nullptr);
 
-} // namespace troupe::command
+} // namespace troupe::operations

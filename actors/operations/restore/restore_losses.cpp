@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -156,4 +156,4 @@ void note_restore_losses(const backup& source, restore_plan& plan) {
                          + some_names(plan.choices, source.unknown_folders));
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/operations/restore/restore_steps.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -119,7 +119,7 @@ std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& p
     if (done)
       continue;
     failed.insert(name);
-    is_reachable = !is_unavailable(done.error());
+    is_reachable = !admin_requests::is_unavailable(done.error());
     auto is_active = done.error() == errc::group_not_empty || done.error() == errc::unknown_member;
     auto text = "the offsets of group '" + name + "'" + (is_reachable ? "" : " and the following groups")
                 + " are not restored: " + (is_active ? "it has members; stop them first" : sentence_of(done.error()));
@@ -129,4 +129,4 @@ std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& p
   return failed;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -10,7 +10,7 @@
 #include "runtime/worker/commit/changelog_mark.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -328,4 +328,4 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   return plan;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -10,7 +10,7 @@
 #include <set>
 #include <troupe/group_types.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 using metadata::restored_from_key;
 
@@ -141,4 +141,4 @@ struct restore_plan {
 restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
                           const restore_choices& choices, timestamp_ms now = no_timestamp);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,14 +6,15 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
 /// Under its own name, a cluster can only get back what it no longer has. Its own history comes before a clone's.
 result<void> choose_own_topics(admin_client& admin, restore_choices& choices) {
   choices.is_deleted |= choices.new_name.empty();
-  if (auto tiers = describe_tiers(admin, std::vector<std::string>{}); tiers && tiers->writer != tier::no_writer)
+  if (auto tiers = admin_requests::describe_tiers(admin, std::vector<std::string>{});
+      tiers && tiers->writer != tier::no_writer)
     choices.writer = choices.writer.value_or(tiers->writer);
   return admin.list_topics().map([&](const auto& topics) {
     auto& live = choices.live.emplace();
@@ -57,7 +58,7 @@ result<planned_restore> make_restore_plan(const restore_choices& given, bool is_
   auto clusters = find_backups(store, reached ? &admin : nullptr);
   if (!clusters)
     return fail(std::move(clusters));
-  if (reached || !is_dry_run || !is_unavailable(reached.error())) {
+  if (reached || !is_dry_run || !admin_requests::is_unavailable(reached.error())) {
     auto found = reached.and_then([&](const auto& cluster) { return look_at_target(admin, cluster, store); });
     if (!found)
       return fail(std::move(found));
@@ -123,4 +124,4 @@ std::vector<std::string> restore_problems(const restore_plan& plan, const restor
   return all;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/operations/restore/restore_steps.hpp"
 #include "actors/operations/tier/cluster_store.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct planned_restore {
   restore_plan plan;
@@ -28,4 +28,4 @@ result<void> check_same_sources(const restore_plan& confirmed, const restore_pla
 /// Those of the plan and of the outcome.
 std::vector<std::string> restore_problems(const restore_plan& plan, const restore_outcome* outcome);
 
-} // namespace troupe::command
+} // namespace troupe::operations

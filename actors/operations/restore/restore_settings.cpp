@@ -6,7 +6,7 @@
 
 #include <troupe/security_admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -41,7 +41,7 @@ result<void> restore_users(admin_client& admin, const restore_plan& plan, std::s
   auto outcome = existing.map([](const auto&) {});
   saved.users().for_each([&](const std::string& user, const auto& verifiers) {
     if (outcome && !existing->contains(user) && !plan.deleted_users.contains(user))
-      outcome = set_verifiers(admin, user, verifiers).map([&] { ++count; });
+      outcome = admin_requests::set_verifiers(admin, user, verifiers).map([&] { ++count; });
   });
   return outcome;
 }
@@ -113,4 +113,4 @@ void restore_settings(admin_client& admin, const restore_plan& plan, bool valida
   step("the ACLs", [&] { return restore_acls(security, plan.acls, outcome.acls); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

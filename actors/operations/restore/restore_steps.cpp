@@ -6,7 +6,7 @@
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/wire_state.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -39,7 +39,7 @@ result<void> create_restored_topic(admin_client& admin, const restore_plan& plan
   for (std::int32_t index = 0; const auto& one : topic.partitions)
     request.partitions.push_back({index++, one.epoch.value(), tier::state_to_wire(one.state)});
   request.next_producer_id = plan.next_producer_id.value();
-  auto created = restore_topic(admin, request);
+  auto created = admin_requests::restore_topic(admin, request);
   // A client may create the topic again before the restore does.
   for (int attempt = 1; !created && created.error() == errc::topic_already_exists; ++attempt) {
     const auto origin = restored_from(admin, topic.name);
@@ -49,7 +49,7 @@ result<void> create_restored_topic(admin_client& admin, const restore_plan& plan
       break;
     created = remove_unused_topic(admin, topic.name, validate_only);
     if (created && !validate_only)
-      created = restore_topic(admin, request);
+      created = admin_requests::restore_topic(admin, request);
   }
   return created;
 }
@@ -69,7 +69,7 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
     if (auto created = is_new ? create_restored_topic(admin, plan, topic, validate_only) : result<void>{}; !created) {
       outcome.problems.push_back("topic '" + topic.name + "' is not restored: " + sentence_of(created.error()));
       // Every further request would wait for its timeout, or bring records without their schemas.
-      if (is_unavailable(created.error())
+      if (admin_requests::is_unavailable(created.error())
           || (metadata::traits_of(topic.name).is_backed_up_first && !plan.choices.is_without_schemas))
         return std::nullopt;
     } else if (topic.is_restored()) {
@@ -104,4 +104,4 @@ restore_outcome run_restore(admin_client& admin, objects::object_store& store, c
   return outcome;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -7,7 +7,7 @@
 #include "runtime/object_store/object_store.hpp"
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// What this run has added.
 struct restore_outcome {
@@ -68,4 +68,4 @@ void await_own_backups(admin_client& admin, objects::object_store& store, const 
                        const serving_topics& topics, std::int64_t stall_timeout_ms, progress_sink& shown,
                        restore_outcome& outcome);
 
-} // namespace troupe::command
+} // namespace troupe::operations

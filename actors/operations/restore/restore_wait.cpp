@@ -6,7 +6,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/tier/layout.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -14,7 +14,7 @@ constexpr std::int64_t restore_poll_min_ms = 50;
 constexpr std::int64_t restore_poll_max_ms = 1'000;
 
 /// Empty if the partition is ready.
-std::string partition_delay(const admin_client::partition_info& partition, const tier_partition& tier,
+std::string partition_delay(const admin_client::partition_info& partition, const admin_requests::tier_partition& tier,
                             const std::string& own_folder, const admin_client::broker_ids& live) {
   if (partition.leader < 0)
     return "has no leader";
@@ -50,7 +50,7 @@ public:
       names.push_back(name);
     auto cluster = admin_.describe_cluster();
     auto topics = cluster.and_then([this](const auto&) { return admin_.list_topics(); });
-    auto tiers = topics.and_then([&](const auto&) { return describe_tiers(admin_, names); });
+    auto tiers = topics.and_then([&](const auto&) { return admin_requests::describe_tiers(admin_, names); });
     if (!tiers)
       return fail(std::move(tiers));
     admin_client::broker_ids live;
@@ -69,7 +69,7 @@ public:
   serving_topics serving;
 
 private:
-  bool review(const admin_client::topic_info& topic, const std::vector<tier_partition>& stored,
+  bool review(const admin_client::topic_info& topic, const std::vector<admin_requests::tier_partition>& stored,
               const std::string& own_folder, const admin_client::broker_ids& live) {
     auto has_advanced = false;
     std::string reason;
@@ -118,4 +118,4 @@ serving_topics await_restored_topics(admin_client& admin, const std::set<std::st
   return std::move(watch.serving);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -103,4 +103,4 @@ result<std::vector<coordinator::group_record>> decode_group_records(const record
   return decoded;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

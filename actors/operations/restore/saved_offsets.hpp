@@ -5,7 +5,7 @@
 #include "runtime/coordinator/group_records.hpp"
 #include "runtime/record/batch_view.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct saved_offset {
   coordinator::stored_offset latest;
@@ -41,4 +41,4 @@ void replay_offsets(const backup& source, const std::vector<coordinator::group_r
 /// Error: corrupt.
 result<std::vector<coordinator::group_record>> decode_group_records(const record::batch_view& batch);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -8,7 +8,7 @@
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/schema/framing.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -125,4 +125,4 @@ result<registry::registry_state> read_target_schemas(admin_client& admin) {
   return replayed.map([&] { return std::move(state); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

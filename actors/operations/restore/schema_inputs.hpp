@@ -6,7 +6,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Nothing if the source has no _schemas. Of the other topics it reads only the newest records.
 result<std::optional<source_schemas>> read_source_schemas(const backup_reader& reader, const backup& source);
@@ -14,4 +14,4 @@ result<std::optional<source_schemas>> read_source_schemas(const backup_reader& r
 /// Error not_found: the cluster has no _schemas.
 result<registry::registry_state> read_target_schemas(admin_client& admin);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "actors/operations/restore/topic_planning.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -127,4 +127,4 @@ void plan_restored_schemas(const restore_source& source, const std::optional<res
     (dependents.empty() ? plan.problems : plan.blockers).push_back(danger + "; --without-schemas accepts that");
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

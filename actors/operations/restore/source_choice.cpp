@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -148,4 +148,4 @@ std::vector<std::string> choice_notes(const backup& source, const restore_choice
   return notes;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

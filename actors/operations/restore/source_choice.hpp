@@ -4,7 +4,7 @@
 #include "actors/operations/restore/restore_plan.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// `named` and `target` are empty if unknown. Error invalid_argument: the command line must change.
 result<std::string> choose_source(std::vector<stored_cluster> clusters, const std::string& named,
@@ -20,4 +20,4 @@ result<void> check_writer(const backup& source, const restore_choices& choices);
 /// What the choice of the snapshot and of the heads leaves out.
 std::vector<std::string> choice_notes(const backup& source, const restore_choices& choices);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/snapshot_writer.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -234,4 +234,4 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
   remarks.add_notes(plan);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 
 #include "actors/operations/restore/restore_plan.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// Adds the topics, and the notes and problems about them.
 void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,
@@ -21,4 +21,4 @@ inline bool is_throttle_config(std::string_view key) { return key.find(".throttl
 /// "a, b, c and 4 more", unless the choices ask for whole lists.
 std::string some_names(const restore_choices& choices, const std::vector<std::string>& names);
 
-} // namespace troupe::command
+} // namespace troupe::operations

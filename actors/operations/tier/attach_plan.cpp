@@ -11,7 +11,7 @@
 
 #include <troupe/cluster_access.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -257,4 +257,4 @@ result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, 
   return all;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "actors/operations/tier/repair.hpp"
 #include "actors/operations/tier/upkeep.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct partition_choice {
   std::string topic;
@@ -36,4 +36,4 @@ struct partition_choice {
 result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster,
                                                              std::set<metadata::writer_token>* writers = nullptr);
 
-} // namespace troupe::command
+} // namespace troupe::operations

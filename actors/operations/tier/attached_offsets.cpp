@@ -9,7 +9,7 @@
 #include "runtime/tier/object_requests.hpp"
 #include <nlohmann/json.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -21,8 +21,8 @@ std::string saved_offset_name(const std::string& group, const client::named_part
 
 /// Except those of actors, which must match their state, and those of mirrors, where a commit would stop their link.
 result<offsets_by_group> read_group_offsets(admin_client& admin) {
-  auto actors = list_actors(admin);
-  auto linked = actors.and_then([&](const auto&) { return describe_links(admin); });
+  auto actors = admin_requests::list_actors(admin);
+  auto linked = actors.and_then([&](const auto&) { return admin_requests::describe_links(admin); });
   auto groups = linked.and_then([&](const auto&) { return admin.list_groups(); });
   if (!groups)
     return fail(std::move(groups));
@@ -111,4 +111,4 @@ result<std::size_t> rewind_group_offsets(const upkeep& run, const live_store& cl
   return remove_objects(run, {&key, 1}).map([count] { return count; });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

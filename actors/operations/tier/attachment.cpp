@@ -8,7 +8,7 @@
 #include "actors/operations/tier/leader_writes.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -49,7 +49,7 @@ result<void> send_choice(const upkeep& run, const partition_choice& one) {
   request.attaches = true;
   request.repairs = {
       {one.name.partition.value(), static_cast<std::int64_t>(one.live.state.sequence), tier::encode_head(*one.state)}};
-  return restore_topic(run.admin, std::move(request));
+  return admin_requests::restore_topic(run.admin, std::move(request));
 }
 
 /// A commit is dropped if the leader has changed meanwhile, so this is done when a new plan has none.
@@ -160,7 +160,7 @@ result<void> end_detachment(const upkeep& run, const attachment_plan& plan) {
   request.highest_generation = static_cast<std::int64_t>(plan.highest_generation);
   for (auto writer : plan.writers)
     request.abandoned_writers.push_back(writer.value());
-  auto done = restore_topic(run.admin, std::move(request));
+  auto done = admin_requests::restore_topic(run.admin, std::move(request));
   for (const poll_timer timer{run.admin}; done;) {
     auto cluster = await_comparison(run);
     if (!cluster || !cluster->is_detached)
@@ -234,4 +234,4 @@ result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan
   });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "actors/operations/tier/attach_plan.hpp"
 #include "actors/operations/tier/newer_metadata.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct attachment_plan {
   live_store cluster;
@@ -27,4 +27,4 @@ result<attachment_plan> plan_attachment(const upkeep& run);
 /// The cluster is attached last, so a new plan continues after an interruption.
 result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan, progress_sink& shown);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -7,7 +7,7 @@
 
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct stored_cluster {
   std::string id;
@@ -68,4 +68,4 @@ inline std::string partition_label(const std::string& topic, std::size_t partiti
   return topic + '/' + std::to_string(partition);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -13,7 +13,7 @@
 #include <future>
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -386,4 +386,4 @@ result<void> backup_reader::visit_object(const std::string& key, const tier::par
   return {};
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

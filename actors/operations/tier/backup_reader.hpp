@@ -6,7 +6,7 @@
 #include "runtime/tier/catalog.hpp"
 #include "runtime/tier/data_object.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 using tier::is_damage;
 
@@ -70,4 +70,4 @@ private:
   std::optional<metadata::writer_token> writer_;
 };
 
-} // namespace troupe::command
+} // namespace troupe::operations

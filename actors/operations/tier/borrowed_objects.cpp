@@ -4,21 +4,21 @@
 #include "actors/operations/tier/backup.hpp"
 #include "runtime/tier/borrower.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
 constexpr std::int64_t copy_poll_min_ms = 50;
 constexpr std::int64_t copy_poll_max_ms = 1'000;
 
-std::string lost_offsets_text(const tier_partition& one) {
+std::string lost_offsets_text(const admin_requests::tier_partition& one) {
   std::vector<std::pair<offset, offset>> ranges;
   for (std::size_t i = 0; i + 1 < one.lost_at_source.size(); i += 2)
     ranges.emplace_back(offset{one.lost_at_source[i]}, offset{one.lost_at_source[i + 1]});
   return tier::offset_ranges_text(ranges);
 }
 
-std::string copy_delay(const std::string& topic, const tier_partition& one) {
+std::string copy_delay(const std::string& topic, const admin_requests::tier_partition& one) {
   const auto label = partition_label(topic, static_cast<std::size_t>(one.partition_index));
   if (!one.problem.empty())
     return label + " cannot use the object store: " + one.problem;
@@ -28,7 +28,7 @@ std::string copy_delay(const std::string& topic, const tier_partition& one) {
 class copy_watch {
 public:
   /// Returns whether anything has advanced since the last call.
-  bool review(const tier_overview& overview, const std::set<std::string>& topics) {
+  bool review(const admin_requests::tier_overview& overview, const std::set<std::string>& topics) {
     outcome = {.is_detached = overview.is_detached};
     uncopied_bytes = 0;
     if (outcome.is_detached)
@@ -54,7 +54,7 @@ public:
   std::int64_t uncopied_bytes = 0;
 
 private:
-  bool is_pending(const std::string& topic, const tier_partition& one) {
+  bool is_pending(const std::string& topic, const admin_requests::tier_partition& one) {
     if (!one.is_copying)
       return false;
     if (!one.lost_at_source.empty()) {
@@ -79,10 +79,10 @@ private:
 
 } // namespace
 
-std::vector<borrowing_topic> borrowing_topics(const tier_overview& overview) {
+std::vector<borrowing_topic> borrowing_topics(const admin_requests::tier_overview& overview) {
   std::vector<borrowing_topic> found;
   for (const auto& [name, topic] : overview.topics) {
-    if (std::ranges::none_of(topic.partitions, &tier_partition::is_borrowing))
+    if (std::ranges::none_of(topic.partitions, &admin_requests::tier_partition::is_borrowing))
       continue;
     auto& sum = found.emplace_back(borrowing_topic{name});
     for (const auto& one : topic.partitions) {
@@ -109,7 +109,7 @@ std::string borrowing_text(const borrowing_topic& topic) {
 result<void> request_copy(admin_client& admin, const std::string& topic) {
   wire::restore_topic_request request{topic};
   request.copies_borrowed = true;
-  return restore_topic(admin, std::move(request));
+  return admin_requests::restore_topic(admin, std::move(request));
 }
 
 copy_outcome await_copies(admin_client& admin, const std::set<std::string>& topics, std::int64_t stall_timeout_ms,
@@ -118,7 +118,7 @@ copy_outcome await_copies(admin_client& admin, const std::set<std::string>& topi
   poll_timer stalled{&admin, stall_timeout_ms};
   for (auto pause_ms = copy_poll_min_ms; !topics.empty();
        pause_ms = std::min(pause_ms + copy_poll_min_ms, copy_poll_max_ms)) {
-    const auto overview = describe_tiers(admin, std::vector<std::string>{topics.begin(), topics.end()});
+    const auto overview = admin_requests::describe_tiers(admin, std::vector<std::string>{topics.begin(), topics.end()});
     if (!overview) {
       for (const auto& name : topics)
         watch.outcome.stalled[name] = sentence_of(overview.error());
@@ -147,4 +147,4 @@ std::string stalled_copy_text(const std::string& topic, const std::string& reaso
   return "topic '" + topic + "' has not copied all its objects from its source yet, and goes on trying: " + reason;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/number_text.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct borrowing_topic {
   std::string name;
@@ -13,7 +13,7 @@ struct borrowing_topic {
   std::int64_t remote_bytes = 0;   ///< of the partitions that borrow
 };
 
-std::vector<borrowing_topic> borrowing_topics(const tier_overview& overview);
+std::vector<borrowing_topic> borrowing_topics(const admin_requests::tier_overview& overview);
 /// Says what the topic depends on, and how that ends.
 std::string borrowing_text(const borrowing_topic& topic);
 
@@ -38,4 +38,4 @@ std::string lost_at_source_text(const std::string& topic, std::size_t partition,
 /// For an entry of copy_outcome::stalled.
 std::string stalled_copy_text(const std::string& topic, const std::string& reason);
 
-} // namespace troupe::command
+} // namespace troupe::operations

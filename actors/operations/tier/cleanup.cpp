@@ -7,7 +7,7 @@
 #include "runtime/tier/history.hpp"
 #include "runtime/tier/object_requests.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 namespace {
 
 constexpr std::size_t cleanup_requests_max = 32;
@@ -188,4 +188,4 @@ result<cleanup_plan> plan_cleanup(objects::object_store& store, const live_store
   return done.map([&] { return std::move(planner.plan); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,7 +4,7 @@
 #include "actors/operations/tier/live_store.hpp"
 #include "runtime/tier/catalog.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct cleanup_item {
   std::string label; ///< a partition, a topic or the writers
@@ -22,4 +22,4 @@ struct cleanup_plan {
 result<cleanup_plan> plan_cleanup(objects::object_store& store, const live_store& cluster,
                                   const std::vector<std::string>& topics);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/layout.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -14,7 +14,7 @@ constexpr std::int64_t marker_poll_ms = 100;
 
 result<void> check_store_urls(admin_client& admin, const std::string& url) {
   auto advice = ": check --from, or set object_store = \"" + url + "\" on every node and restart them";
-  auto overview = describe_tiers(admin, std::vector<std::string>{});
+  auto overview = admin_requests::describe_tiers(admin, std::vector<std::string>{});
   if (!overview && overview.error() == errc::invalid_config)
     return fail(errc::invalid_config, "the cluster has no object store, and reads restored records from one" + advice);
   if (!overview)
@@ -72,7 +72,8 @@ result<std::vector<stored_cluster>> find_backups(const opened_store& store, admi
   if (!clusters || !clusters->empty())
     return clusters;
   auto message = "there is no backup at " + store.url + ": check --from";
-  if (auto overview = admin ? describe_tiers(*admin, std::vector<std::string>{}) : tier_overview{};
+  if (auto overview =
+          admin ? admin_requests::describe_tiers(*admin, std::vector<std::string>{}) : admin_requests::tier_overview{};
       overview && !overview->stores.empty())
     message += "; the cluster's object_store is " + overview->stores.begin()->second;
   return fail(errc::not_found, message);
@@ -82,4 +83,4 @@ result<void> check_cluster_store(admin_client& admin, const std::string& cluster
   return check_store_urls(admin, store.url).and_then([&] { return check_store_markers(admin, store, cluster); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -8,7 +8,7 @@
 #include "runtime/object_store/open_store.hpp"
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct opened_store {
   std::shared_ptr<objects::object_store> objects;
@@ -25,4 +25,4 @@ result<std::vector<stored_cluster>> find_backups(const opened_store& store, admi
 /// Checks that the brokers of `cluster` use `store`.
 result<void> check_cluster_store(admin_client& admin, const std::string& cluster, const opened_store& store);
 
-} // namespace troupe::command
+} // namespace troupe::operations

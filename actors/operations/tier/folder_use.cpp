@@ -5,7 +5,7 @@
 #include "runtime/base/io_threads.hpp"
 #include "runtime/tier/wire_state.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -32,9 +32,10 @@ result<partition_sources> read_sources(const backup_reader& reader, const metada
 }
 
 /// Adds what the topics' manifests list, and returns the topics with one that is missing or damaged.
-result<std::vector<std::string>> add_listed_folders(const tier_overview& overview, const backup_reader& reader,
+result<std::vector<std::string>> add_listed_folders(const admin_requests::tier_overview& overview,
+                                                    const backup_reader& reader,
                                                     std::map<std::string, folder_use>& uses) {
-  std::vector<std::pair<std::string, const tier_partition*>> stored; // with the name of the topic
+  std::vector<std::pair<std::string, const admin_requests::tier_partition*>> stored; // with the name of the topic
   for (const auto& [name, topic] : overview.topics) {
     uses.at(name).damage.clear();
     for (const auto& one : topic.partitions)
@@ -71,7 +72,7 @@ result<std::vector<std::string>> add_listed_folders(const tier_overview& overvie
 
 result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, const std::string& cluster,
                                                           const backup_reader& reader) {
-  auto overview = describe_tiers(admin, std::nullopt);
+  auto overview = admin_requests::describe_tiers(admin, std::nullopt);
   if (!overview)
     return fail(std::move(overview));
   auto topics = admin.list_topics();
@@ -84,10 +85,10 @@ result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, c
   std::erase_if(overview->topics, [&](const auto& one) { return !uses.contains(one.first); });
   auto damaged = add_listed_folders(*overview, reader, uses);
   for (auto attempt = 1; attempt < manifest_attempts && damaged && !damaged->empty(); ++attempt)
-    damaged = describe_tiers(admin, *damaged).and_then([&](const tier_overview& again) {
+    damaged = admin_requests::describe_tiers(admin, *damaged).and_then([&](const admin_requests::tier_overview& again) {
       return add_listed_folders(again, reader, uses);
     });
   return damaged.map([&](const auto&) { return std::move(uses); });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 #include <set>
 #include <troupe/admin.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 /// These are folders of topics, not of partitions.
 struct folder_use {
@@ -20,4 +20,4 @@ struct folder_use {
 result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, const std::string& cluster,
                                                           const backup_reader& reader);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/wire/error_code.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -22,7 +22,7 @@ result<bool> send_to_leader(admin_client& admin, wire::restore_topic_request req
     auto response = admin.call_broker<wire::restore_topic_response>(broker, request);
     const auto verdict = response ? static_cast<code>(response->error_code) : code::none;
     broker = response ? response->leader_id : admin_client::any_broker;
-    if ((response ? verdict == code::not_leader_or_follower : is_unavailable(response.error()))
+    if ((response ? verdict == code::not_leader_or_follower : admin_requests::is_unavailable(response.error()))
         && timer.pause(leader_search_pause_ms))
       continue;
     if (!response)
@@ -65,4 +65,4 @@ result<void> remove_objects(const upkeep& run, std::span<const std::string> keys
   return done;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -4,10 +4,10 @@
 
 #include "actors/operations/tier/upkeep.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 result<void> write_objects(const upkeep& run, const std::vector<new_object>& planned);
 /// The keys are of at most one partition of the cluster.
 result<void> remove_objects(const upkeep& run, std::span<const std::string> keys);
 
-} // namespace troupe::command
+} // namespace troupe::operations

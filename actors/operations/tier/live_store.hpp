@@ -5,7 +5,7 @@
 
 #include <vector>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct live_partition {
   metadata::tier_state state{};
@@ -36,4 +36,4 @@ struct live_store {
   bool is_claim_missing = false; ///< as a broker reports
 };
 
-} // namespace troupe::command
+} // namespace troupe::operations

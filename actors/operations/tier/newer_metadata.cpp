@@ -13,7 +13,7 @@
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/object_requests.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -348,4 +348,4 @@ bool is_restored_topic(const newer_metadata& newer, const std::string& id) {
          });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "actors/operations/restore/restore_plan.hpp"
 #include "actors/operations/tier/upkeep.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct newer_metadata {
   /// By id, of those that this cluster lacks. The name is empty if no snapshot has it.
@@ -33,4 +33,4 @@ result<void> save_kept_topics(const upkeep& run, const live_store& cluster, cons
 void remove_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
                         progress_sink& shown);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 #include "actors/operations/tier/folder_use.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -91,4 +91,4 @@ result<void> take_ownership(admin_client& admin, const std::string& topic) {
       .and_then(&admin_client::outcome::to_result);
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -3,7 +3,7 @@
 
 #include "actors/operations/tier/upkeep.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 constexpr std::int64_t source_silence_minutes = 15;
 
@@ -16,4 +16,4 @@ struct ownership_plan {
 result<ownership_plan> plan_ownership(const upkeep& run, bool is_forced);
 result<void> take_ownership(admin_client& admin, const std::string& topic);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 
 #include <mutex>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -156,4 +156,4 @@ result<partition_check> check_partition(objects::object_store& store, const std:
   }
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

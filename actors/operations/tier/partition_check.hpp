@@ -5,7 +5,7 @@
 
 #include <set>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct object_damage {
   std::string key;
@@ -35,4 +35,4 @@ struct check_options {
 result<partition_check> check_partition(objects::object_store& store, const std::string& folder,
                                         const check_options& options);
 
-} // namespace troupe::command
+} // namespace troupe::operations

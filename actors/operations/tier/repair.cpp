@@ -9,7 +9,7 @@
 
 #include <ranges>
 
-namespace troupe::command {
+namespace troupe::operations {
 namespace {
 
 constexpr std::size_t gap_block_bytes = limits::mib;
@@ -288,4 +288,4 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   return plan;
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

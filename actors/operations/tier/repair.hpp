@@ -5,7 +5,7 @@
 #include "actors/operations/tier/live_store.hpp"
 #include "runtime/tier/catalog.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct offset_range {
   offset base;
@@ -38,4 +38,4 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
                                                std::uint64_t seed, timestamp_ms now,
                                                const std::set<std::string>& damaged = {});
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -11,7 +11,7 @@
 #include "runtime/tier/ownership_watch.hpp"
 #include <troupe/cluster_access.hpp>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -31,14 +31,15 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
   request.attaches = repair.plan.raises_end;
   request.repairs = {
       {repair.name.partition.value(), static_cast<std::int64_t>(state.sequence - 1), tier::encode_head(state)}};
-  if (auto sent = restore_topic(run.admin, std::move(request)); !sent)
+  if (auto sent = admin_requests::restore_topic(run.admin, std::move(request)); !sent)
     return fail(std::move(sent));
   for (const poll_timer timer{run.admin};;) {
-    auto now = describe_tiers(run.admin, std::vector{repair.topic}).and_then([&](tier_overview&& overview) {
-      auto& partitions = overview.topics[repair.topic].partitions;
-      partitions.resize(std::max<std::size_t>(partitions.size(), repair.name.partition.value() + 1));
-      return tier::decode_head(partitions[repair.name.partition.value()].head.view());
-    });
+    auto now = admin_requests::describe_tiers(run.admin, std::vector{repair.topic})
+                   .and_then([&](admin_requests::tier_overview&& overview) {
+                     auto& partitions = overview.topics[repair.topic].partitions;
+                     partitions.resize(std::max<std::size_t>(partitions.size(), repair.name.partition.value() + 1));
+                     return tier::decode_head(partitions[repair.name.partition.value()].head.view());
+                   });
     if (!now)
       return fail(std::move(now));
     if (now->manifest == state.manifest && (now->history.is_checked() || !state.history.is_checked()))
@@ -142,7 +143,7 @@ result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
   auto overview = topics.and_then([&](const auto& all) {
     std::vector<std::string> names; // also those whose tiering is disabled
     std::ranges::transform(all, std::back_inserter(names), &admin_client::topic_info::name);
-    return describe_tiers(run.admin, std::move(names));
+    return admin_requests::describe_tiers(run.admin, std::move(names));
   });
   if (!overview)
     return fail(std::move(overview));
@@ -268,4 +269,4 @@ result<void> carry_out_cleanup(const upkeep& run, const cleanup_plan& shown, std
   return {};
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

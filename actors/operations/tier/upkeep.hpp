@@ -5,7 +5,7 @@
 #include "actors/operations/tier/cluster_store.hpp"
 #include "actors/operations/tier/repair.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 enum class kept_history : std::uint8_t {
   undecided,
@@ -58,4 +58,4 @@ result<cleanup_plan> plan_cleanup(const upkeep& run);
 /// Removes what a new plan still has. `removed` also counts the objects before an error.
 result<void> carry_out_cleanup(const upkeep& run, const cleanup_plan& shown, std::size_t& removed);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -8,7 +8,7 @@
 #include "runtime/tier/history.hpp"
 #include <mutex>
 
-namespace troupe::command {
+namespace troupe::operations {
 
 namespace {
 
@@ -187,4 +187,4 @@ result<verification> verify_store(const opened_store& store, const verify_choice
       });
 }
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -5,7 +5,7 @@
 #include "actors/operations/tier/cluster_store.hpp"
 #include "actors/operations/tier/partition_check.hpp"
 
-namespace troupe::command {
+namespace troupe::operations {
 
 struct verify_choices {
   std::vector<std::string> topics;
@@ -42,4 +42,4 @@ struct verification {
 
 result<verification> verify_store(const opened_store& store, const verify_choices& arguments, progress_sink& shown);
 
-} // namespace troupe::command
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 namespace {
 
@@ -173,4 +173,4 @@ std::string pruning_advice(const link_status& status) {
          + " to it, or the next `troupe apply --prune` removes them";
 }
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -3,7 +3,7 @@
 
 #include "runtime/mirror/report/status.hpp"
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 /// Offsets from `from` up to `until`, which is excluded.
 struct loss {
@@ -45,4 +45,4 @@ loss_plan plan_deletion(const link_status& status);
 /// For a link that is to be deleted. Empty if it leaves nothing that `apply --prune` has spared so far.
 std::string pruning_advice(const link_status& status);
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 overview merge(const std::map<std::int32_t, wire::describe_links_response>& by_broker) {
   if (by_broker.empty())
@@ -31,4 +31,4 @@ overview merge(const std::map<std::int32_t, wire::describe_links_response>& by_b
   return all;
 }
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -5,7 +5,7 @@
 
 #include <map>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 struct overview {
   std::vector<wire::described_link> links{};
@@ -17,4 +17,4 @@ struct overview {
 /// Takes the newest metadata, and each report from the broker that has the role in them.
 overview merge(const std::map<std::int32_t, wire::describe_links_response>& by_broker);
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 namespace {
 
@@ -119,7 +119,7 @@ std::string command_text(std::string_view action, const link_status& status) {
 
 std::string fault_text(const partition_status& partition) {
   const auto& described = partition.described;
-  return mirror::explain({partition.fault(), offset{described.fault_from}, offset{described.fault_until}});
+  return explain({partition.fault(), offset{described.fault_from}, offset{described.fault_until}});
 }
 
 void add_link_problems(const overview& all, link_status& into) {
@@ -178,4 +178,4 @@ void add_topic_problems(const topic_status& topic, const wire::topic_sync_report
     std::ranges::move(partition_problems(topic, into), std::back_inserter(into.problems));
 }
 
-} // namespace troupe::links
+} // namespace troupe::mirror

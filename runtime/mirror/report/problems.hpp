@@ -3,7 +3,7 @@
 
 #include "runtime/mirror/report/status.hpp"
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 /// Those of the link as a whole, with the notes.
 void add_link_problems(const overview& all, link_status& into);
@@ -17,4 +17,4 @@ std::string fault_text(const partition_status& partition);
 /// "`troupe link ACTION NAME`"
 std::string command_text(std::string_view action, const link_status& status);
 
-} // namespace troupe::links
+} // namespace troupe::mirror

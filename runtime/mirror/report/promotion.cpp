@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 namespace {
 
@@ -59,7 +59,7 @@ void add_reported_obstacles(const link_status& status, const std::string& topic,
 void add_group_obstacles(const link_status& status, std::vector<problem>& into) {
   for (const auto& group : status.groups) {
     auto is_obstructed = [&](const topic_status& topic) {
-      return topic.is_mirror && mirror::obstructs(group.report, topic.name);
+      return topic.is_mirror && obstructs(group.report, topic.name);
     };
     // A broker of 0.3.0 reports only problems.
     if (std::ranges::any_of(status.topics, is_obstructed)
@@ -135,4 +135,4 @@ std::optional<problem> group_obstacle(const link_status& status, const std::stri
   return about(false, found->report.lag > 0 ? behind : "has other offsets here than at the source");
 }
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <array>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 namespace {
 
@@ -97,7 +97,7 @@ topic_status missing_mirror_status(const wire::topic_sync_report& round) {
 
 /// Whether the mirror has been created since the round, or the restart that it has offered has been carried out.
 bool is_outdated(const wire::topic_sync_report& round, const wire::described_mirror& mirror) {
-  if (round.problem == mirror::being_created_text)
+  if (round.problem == being_created_text)
     return true;
   return round.restart
          && (round.restart->topic != mirror.topic_id
@@ -126,7 +126,7 @@ void add_groups(const wire::link_sync_report& round, link_status& into) {
     if (group.stale_ms > 0)
       stale_by_age[(round.age_ms + group.stale_ms) / 1'000].push_back(group.name);
     if (!group.problem.empty() || std::ranges::any_of(into.topics, [&](const topic_status& topic) {
-          return topic.is_closing() && mirror::obstructs(group, topic.name);
+          return topic.is_closing() && obstructs(group, topic.name);
         }))
       into.problems.push_back(group_problem(group, into));
   }
@@ -225,4 +225,4 @@ link_status status_of(const overview& all, const wire::described_link& link, con
   return status;
 }
 
-} // namespace troupe::links
+} // namespace troupe::mirror

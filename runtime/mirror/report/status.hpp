@@ -4,7 +4,7 @@
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/mirror/report/overview.hpp"
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 /// Begins with the values of metadata::mirror_state.
 enum class topic_state : std::uint8_t {
@@ -108,4 +108,4 @@ struct link_status {
 link_status status_of(const overview& all, const wire::described_link& link,
                       const std::vector<std::string>& topics = {});
 
-} // namespace troupe::links
+} // namespace troupe::mirror

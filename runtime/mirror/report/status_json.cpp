@@ -1,6 +1,6 @@
 #include "runtime/mirror/report/status_json.hpp"
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 namespace {
 
@@ -94,4 +94,4 @@ json status_json(const link_status& status) {
   return object;
 }
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -5,11 +5,11 @@
 
 #include <nlohmann/json.hpp>
 
-namespace troupe::links {
+namespace troupe::mirror {
 
 /// Without the topics and groups.
 nlohmann::ordered_json summary_json(const link_status& status);
 nlohmann::ordered_json status_json(const link_status& status);
 nlohmann::ordered_json problems_json(const std::vector<problem>& problems);
 
-} // namespace troupe::links
+} // namespace troupe::mirror

@@ -81,7 +81,7 @@ public:
   void flush() { CAF_REQUIRE(writer.flush()); }
   void settle() {
     flush();
-    const auto waited = command::await_actors(admin, {}, 30'000);
+    const auto waited = application_support::await_actors(admin, {}, 30'000);
     CAF_CHECK_EQUAL(waited ? "" : waited.error().detail, "");
     advance(1s); // for the status
   }
@@ -99,7 +99,7 @@ public:
     return found;
   }
   int counted() {
-    CAF_REQUIRE(command::close_windows(admin, "windows"));
+    CAF_REQUIRE(application_support::close_windows(admin, "windows"));
     settle();
     int count = 0;
     for (const auto& value : values("sums"))

@@ -123,7 +123,7 @@ function handle(record) troupe.send("out", assert(record.key ~= "bad") and recor
         fixed.options["url"] = service.url();
       cluster.define(fixed);
       cluster.settle();
-      CAF_REQUIRE(command::replay_dead_letters(cluster.admin, "price"));
+      CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "price"));
       cluster.settle();
       if (has_windows)
         CAF_CHECK_EQUAL(cluster.counted(), 2);

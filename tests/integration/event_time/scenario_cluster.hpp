@@ -59,7 +59,7 @@ public:
     else if (command == "actor")
       define(rest[0], rest.subspan(1));
     else if (command == "delete")
-      require(command::delete_actor(admin_, rest[0]));
+      require(admin_requests::delete_actor(admin_, rest[0]));
     else if (command == "deny")
       deny(rest[0], rest[1]);
     else if (command == "write")
@@ -77,7 +77,8 @@ public:
     else if (command == "start")
       cluster_.start(rest[0]);
     else if (command == "close-windows")
-      require(command::close_windows(admin_, rest[0], rest.size() > 1 ? parse_time_ms(rest[1], now_ms()) : INT64_MAX));
+      require(application_support::close_windows(admin_, rest[0],
+                                                 rest.size() > 1 ? parse_time_ms(rest[1], now_ms()) : INT64_MAX));
     else if (command == "wait")
       cluster_.advance(parse_span(rest[0]));
     else if (command == "expect")
@@ -180,7 +181,7 @@ private:
     if (what == "records")
       return new_records(subject);
     if (what == "wait") {
-      const auto done = command::await_actors(admin_, {subject}, 30'000);
+      const auto done = application_support::await_actors(admin_, {subject}, 30'000);
       return done ? "ok" : done.error().detail;
     }
     const auto instances = cluster_.instances(subject);

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 namespace {
 
 std::string wait_error(shop& cluster, const lines& names = {}) {
-  const auto done = command::await_actors(cluster.admin, names, 20'000);
+  const auto done = application_support::await_actors(cluster.admin, names, 20'000);
   return done ? "" : done.error().detail;
 }
 
@@ -23,7 +23,7 @@ CAF_TEST(the wait covers earlier stages and calls and idle windows) {
   cluster.define({.name = "parser", .type = "copy", .inputs = {"dead"}, .outputs = {"in"}});
   cluster.place();
   cluster.write("dead", {{"k", "result"}});
-  CAF_CHECK_EQUAL(command::await_actors(cluster.admin, {"a"}, 20'000).value(), (lines{"parser", "a"}));
+  CAF_CHECK_EQUAL(application_support::await_actors(cluster.admin, {"a"}, 20'000).value(), (lines{"parser", "a"}));
   CAF_CHECK_EQUAL(cluster.contents("out"), lines{"k=result"});
   cluster.advance(std::chrono::milliseconds{15'000 - cluster.wall_ms() % 10'000});
   cluster.write("dead", {{"k", "window"}});

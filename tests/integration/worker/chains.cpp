@@ -92,7 +92,7 @@ CAF_TEST(an actor that has long been idle learns at once of a new input or parti
   CAF_REQUIRE(cluster.admin.create_topic({"later", 1}));
   CAF_CHECK_LESS(cluster.delay_of("later").count(), 2'000);
   cluster.advance(10min);
-  CAF_REQUIRE(command::add_partitions(cluster.admin, "later", 2, false));
+  CAF_REQUIRE(operations::add_partitions(cluster.admin, "later", 2, false));
   CAF_CHECK(cluster.run_until([&] { return cluster.instances("one").size() == 2; }, 1s));
 }
 
@@ -151,7 +151,7 @@ CAF_TEST(windows go on after an earlier script has lost its state) {
   });
   for (const auto time_ms : {past_ms, past_ms + 60'000})
     cluster.write("in", {{"k", "{\"at\":" + encoded(time_ms) + "}"}});
-  CAF_CHECK(command::await_actors(cluster.admin, {}, 20'000));
+  CAF_CHECK(application_support::await_actors(cluster.admin, {}, 20'000));
   CAF_CHECK_EQUAL(cluster.records("out").size(), 1U);
 }
 

@@ -90,14 +90,14 @@ CAF_TEST(without a dead letter topic the instance fails until the record is skip
   cluster.start("n1");
   CAF_CHECK_EQUAL(cluster.kill_until([&] { return cluster.has_failed(); }), 0);
   CAF_CHECK(cluster.reports("in-0 offset 1: the process ended 2 times"));
-  auto records = command::records_to_skip(cluster.admin, "a", {}).value();
+  auto records = admin_requests::records_to_skip(cluster.admin, "a", {}).value();
   CAF_CHECK((records == std::vector<worker::record_id>{{"in", 0, 1}}));
-  CAF_REQUIRE(command::skip_records(cluster.admin, "a", records));
+  CAF_REQUIRE(admin_requests::skip_records(cluster.admin, "a", records));
   CAF_REQUIRE(cluster.commits(3));
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2"}));
   cluster.advance(500ms);
-  CAF_CHECK(command::records_to_skip(cluster.admin, "a", {}).error() == errc::not_found);
-  CAF_CHECK(command::records_to_skip(cluster.admin, "a", {.offset = 1}).error() == errc::invalid_argument);
+  CAF_CHECK(admin_requests::records_to_skip(cluster.admin, "a", {}).error() == errc::not_found);
+  CAF_CHECK(admin_requests::records_to_skip(cluster.admin, "a", {.offset = 1}).error() == errc::invalid_argument);
 }
 
 CAF_TEST(suspects in several partitions never have two nodes down) {
@@ -155,7 +155,8 @@ CAF_TEST(a record that throws can be skipped into the dead letter topic) {
   cluster.write("in", {{"x", ""}, {"x", "boom"}, {"x", ""}});
   cluster.place([](auto& actor) { actor.dead_letter_topic = "dead", actor.max_attempts = 1'000; });
   CAF_REQUIRE(cluster.reports("exploded"));
-  CAF_REQUIRE(command::skip_records(cluster.admin, "a", command::records_to_skip(cluster.admin, "a", {}).value()));
+  CAF_REQUIRE(admin_requests::skip_records(cluster.admin, "a",
+                                           admin_requests::records_to_skip(cluster.admin, "a", {}).value()));
   CAF_REQUIRE(cluster.commits(3));
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2"}));
   CAF_CHECK(cluster.records("dead").at(0).header("troupe.error") == "skipped by `troupe actor skip`");
@@ -173,7 +174,8 @@ CAF_TEST(a job fails once for a record without attempts and then tries again) {
     };
     auto outcome = start().wait(1min);
     CAF_CHECK(!outcome && outcome.error().detail.starts_with("in-0 offset 1: the handler crashed the process 3 times"));
-    CAF_CHECK(cluster.committed() == 1 && command::records_to_skip(cluster.admin, "a", {}).value().at(0).offset == 1);
+    CAF_CHECK(cluster.committed() == 1
+              && admin_requests::records_to_skip(cluster.admin, "a", {}).value().at(0).offset == 1);
     auto again = start();
     CAF_CHECK(cluster.commits(2));
   }

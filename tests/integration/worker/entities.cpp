@@ -99,9 +99,9 @@ CAF_TEST(a read right after a resume waits for the instance) {
   bank cluster;
   cluster.ask("k", "5");
   for (const auto pause : {1'000ms, 1'030ms, 1'070ms}) {
-    CAF_REQUIRE(command::control_actor(cluster.admin, "a", command::actor_control::pause));
+    CAF_REQUIRE(admin_requests::control_actor(cluster.admin, "a", admin_requests::actor_control::pause));
     cluster.advance(pause);
-    CAF_REQUIRE(command::control_actor(cluster.admin, "a", command::actor_control::resume));
+    CAF_REQUIRE(admin_requests::control_actor(cluster.admin, "a", admin_requests::actor_control::resume));
     const auto read = cluster.client().get<int>("a", "k");
     CAF_CHECK(read && *read == 5);
   }

@@ -178,7 +178,7 @@ CAF_TEST(a rescale keeps the order of a backlog that is partly forwarded) {
   CAF_REQUIRE(writer.flush());
   cluster.place();
   CAF_REQUIRE(cluster.commits(24));
-  CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {3}));
+  CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {3}));
   for (int key = 0; key < 12; ++key)
     cluster.write("in", {{encoded(key), "4"}});
   cluster.advance(2s);
@@ -207,7 +207,7 @@ CAF_TEST(further rescales keep the order of records that are still moving) {
     cluster.place([](auto& actor) { actor.restart_backoff_max_ms = 1'000; });
     CAF_REQUIRE(cluster.commits(122));
     for (int count = 3; count <= last_count; ++count) {
-      CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {count}));
+      CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {count}));
       cluster.advance(3s);
     }
     write_turn(2);
@@ -240,13 +240,13 @@ CAF_TEST(windows close on request once the backlog is handled) {
   counter cluster{true, 3};
   cluster.place([](auto& actor) { actor.paused = true; });
   cluster.put({0, 1, month_s, 2});
-  CAF_REQUIRE(command::close_windows(cluster.admin, "a", noon_ms + 60'000));
-  CAF_CHECK(command::is_closing_windows(cluster.admin, "a") == true);
+  CAF_REQUIRE(application_support::close_windows(cluster.admin, "a", noon_ms + 60'000));
+  CAF_CHECK(application_support::is_closing_windows(cluster.admin, "a") == true);
   cluster.place([](auto& actor) { actor.paused = false; });
-  CAF_REQUIRE(cluster.run_until([&] { return command::is_closing_windows(cluster.admin, "a") == false; }));
+  CAF_REQUIRE(cluster.run_until([&] { return application_support::is_closing_windows(cluster.admin, "a") == false; }));
   CAF_CHECK_EQUAL(cluster.counts_after(100ms), "3 ");
   cluster.put({60, 61});
-  CAF_REQUIRE(command::close_windows(cluster.admin, "a"));
+  CAF_REQUIRE(application_support::close_windows(cluster.admin, "a"));
   CAF_CHECK_EQUAL(cluster.counts_after(3s), "3 2 1 ");
 }
 
@@ -278,7 +278,7 @@ CAF_TEST(idleness does not overtake an open window of an earlier stage) {
   cluster.place();
   cluster.put({1, 6, 11}, "dead");
   CAF_CHECK_EQUAL(cluster.counts_after(25s), "");
-  CAF_REQUIRE(command::close_windows(cluster.admin, "first"));
+  CAF_REQUIRE(application_support::close_windows(cluster.admin, "first"));
   CAF_CHECK_EQUAL(cluster.counts_after(20s), "2 1 ");
 }
 
@@ -308,9 +308,9 @@ CAF_TEST(dropped late records are reported until a restart of the actor) {
   cluster.place();
   cluster.put({0, 70, 1});
   CAF_CHECK_EQUAL(dropped(), 1U);
-  CAF_REQUIRE(command::close_windows(cluster.admin, "a"));
+  CAF_REQUIRE(application_support::close_windows(cluster.admin, "a"));
   CAF_CHECK_EQUAL(dropped(), 1U);
-  CAF_REQUIRE(command::control_actor(cluster.admin, "a", command::actor_control::restart));
+  CAF_REQUIRE(admin_requests::control_actor(cluster.admin, "a", admin_requests::actor_control::restart));
   CAF_CHECK_EQUAL(dropped(), 0U);
 }
 

@@ -53,7 +53,7 @@ struct divided : shop {
   }
 
   std::string rescale(const worker::rescale_choices& choices) {
-    const auto done = command::rescale_actor(admin, "a", choices);
+    const auto done = application_support::rescale_actor(admin, "a", choices);
     return done ? "" : done.error().detail;
   }
 
@@ -114,7 +114,7 @@ CAF_TEST(the dead letter of a forwarded record is replayed) {
   CAF_REQUIRE(cluster.writer.flush());
   CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("dead").empty(); }));
   header_echo::is_broken = false;
-  CAF_REQUIRE(command::replay_dead_letters(cluster.admin, "a", false));
+  CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "a", false));
   CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("out").empty(); }));
   CAF_CHECK_EQUAL(std::string{cluster.records("out").at(0).value()}, "in troupe.replay");
 }
@@ -220,10 +220,10 @@ CAF_TEST(an entity still forwards after a reset) {
   cluster.place();
   cluster.scatter(3);
   CAF_REQUIRE(cluster.all_have(3));
-  CAF_REQUIRE(command::reset_actor(
-      cluster.admin,
-      command::plan_actor_reset(cluster.admin, "a", command::start_point{command::start_point::kind::beginning})
-          .value()));
+  CAF_REQUIRE(admin_requests::reset_actor(
+      cluster.admin, admin_requests::plan_actor_reset(
+                         cluster.admin, "a", admin_requests::start_point{admin_requests::start_point::kind::beginning})
+                         .value()));
   cluster.scatter(3);
   CAF_CHECK(cluster.all_have(6));
 }
@@ -234,12 +234,12 @@ CAF_TEST(a rename keeps state and offsets) {
   cluster.define({.name = "taken", .type = "tested", .inputs = {"dead"}});
   cluster.scatter(3);
   CAF_REQUIRE(cluster.all_have(3));
-  CHECK_CONTAINS(command::rename_actor(cluster.admin, "a", "taken").error().detail, "already exists");
+  CHECK_CONTAINS(application_support::rename_actor(cluster.admin, "a", "taken").error().detail, "already exists");
   cluster.scatter(3);
-  CAF_CHECK(command::rename_actor(cluster.admin, "a", "b") == false);
+  CAF_CHECK(application_support::rename_actor(cluster.admin, "a", "b") == false);
   CAF_CHECK(cluster.all_have(6, "b"));
   CHECK_CONTAINS(cluster.ask("0", "1"), "does not exist");
-  CHECK_CONTAINS(command::rename_actor(cluster.admin, "b", "a").error().detail, "already has data");
+  CHECK_CONTAINS(application_support::rename_actor(cluster.admin, "b", "a").error().detail, "already has data");
   CAF_CHECK(cluster.all_have(6, "b"));
 }
 
@@ -247,8 +247,8 @@ CAF_TEST(an instance that no node runs is a problem) {
   divided cluster{counting{}};
   cluster.place();
   auto problems = [&] {
-    return command::unassigned_instances(cluster.admin, {{"a", cluster.actor}},
-                                         command::list_workers(cluster.admin).value());
+    return admin_requests::unassigned_instances(cluster.admin, {{"a", cluster.actor}},
+                                                admin_requests::list_workers(cluster.admin).value());
   };
   CAF_REQUIRE(cluster.reaches(instance_state::running, 3));
   CAF_CHECK(problems().empty());

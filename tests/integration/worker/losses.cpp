@@ -25,12 +25,13 @@ pairs numbered(int count) {
 
 std::string problems(shop& cluster) {
   cluster.advance(500ms);
-  auto all = topology::actor_problems(command::list_workers(cluster.admin).value());
+  auto all = topology::actor_problems(admin_requests::list_workers(cluster.admin).value());
   return all.empty() ? "" : all.at(0);
 }
 
-void reset(shop& cluster, std::optional<command::start_point> where) {
-  CAF_REQUIRE(command::reset_actor(cluster.admin, command::plan_actor_reset(cluster.admin, "a", where).value()));
+void reset(shop& cluster, std::optional<admin_requests::start_point> where) {
+  CAF_REQUIRE(
+      admin_requests::reset_actor(cluster.admin, admin_requests::plan_actor_reset(cluster.admin, "a", where).value()));
 }
 
 void pause(shop& cluster) {
@@ -125,8 +126,9 @@ CAF_TEST(a deleted changelog stops the actor until it is reset) {
     CAF_CHECK(cluster.instances("a").at(0).is_state_lost);
     CAF_CHECK(problems(cluster).starts_with("actor a: instance 0 has failed: the state is lost"));
     CAF_REQUIRE(cluster.admin.alter_configs({.name = "a-changelog"}, {{"segment.ms", "777000"}}));
-    reset(cluster,
-          keeps_offsets ? std::nullopt : std::optional{command::start_point{command::start_point::kind::beginning}});
+    reset(cluster, keeps_offsets
+                       ? std::nullopt
+                       : std::optional{admin_requests::start_point{admin_requests::start_point::kind::beginning}});
     CAF_REQUIRE(cluster.commits(3));
     CAF_CHECK_EQUAL(cluster.contents("out"),
                     (keeps_offsets ? lines{"x=1", "x=2", "x=1"} : lines{"x=1", "x=2", "x=1", "x=2", "x=3"}));
@@ -171,7 +173,7 @@ CAF_TEST(an actor without inputs notices a deleted changelog too) {
   cluster.place([](auto& actor) { ++actor.restart_epoch; });
   cluster.advance(2s);
   CAF_CHECK(cluster.instances("a").at(0).is_state_lost);
-  reset(cluster, command::start_point{});
+  reset(cluster, admin_requests::start_point{});
   CAF_REQUIRE(cluster.reaches(instance_state::running));
   cluster.advance(500ms);
   CAF_CHECK_EQUAL(cluster.contents("a-changelog"), lines{"starts/0=1"});
@@ -185,7 +187,7 @@ CAF_TEST(a job ends when its state is lost and can be reset by its name) {
   CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
   auto outcome = cluster.client().run(cluster.actor, counting{}).wait(1min);
   CAF_CHECK(!outcome && outcome.error().detail.starts_with("the state is lost"));
-  reset(cluster, command::start_point{command::start_point::kind::beginning});
+  reset(cluster, admin_requests::start_point{admin_requests::start_point::kind::beginning});
   auto second = cluster.client().run(cluster.actor, counting{});
   CAF_CHECK(cluster.commits(1));
 }

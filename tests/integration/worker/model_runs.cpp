@@ -107,7 +107,7 @@ private:
     std::int64_t wall_ms = 0;
   };
 
-  std::int64_t wall_ms() const { return command::wall_ms_of(cluster_.admin); }
+  std::int64_t wall_ms() const { return admin_requests::wall_ms_of(cluster_.admin); }
   void note(const std::string& text) { story_ += "\n  " + encoded(wall_ms()) + " " + text; }
   std::int64_t up_to(std::chrono::milliseconds most) {
     return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(most.count())));
@@ -177,14 +177,14 @@ private:
 
   // --- disturbances that last until release() ---
 
-  void control(command::actor_control what) { must(command::control_actor(cluster_.admin, name_, what)); }
+  void control(admin_requests::actor_control what) { must(admin_requests::control_actor(cluster_.admin, name_, what)); }
 
   void hold_up() {
     if (random_.one_in(3))
       open_transaction();
     if (is_paused_ = random_.one_in(3); is_paused_) {
       note("pause");
-      control(command::actor_control::pause);
+      control(admin_requests::actor_control::pause);
     }
     if (random_.one_in(2)) {
       world.trouble = static_cast<outage>(1 + random_.below(3));
@@ -229,7 +229,7 @@ private:
       caf::anon_send(std::exchange(transaction_, {}), client::close_producer{});
     }
     if (std::exchange(is_paused_, false))
-      control(command::actor_control::resume);
+      control(admin_requests::actor_control::resume);
   }
 
   // --- disturbances that happen once ---
@@ -243,13 +243,13 @@ private:
   }
 
   void replay() {
-    if (!must(command::replay_dead_letters(cluster_.admin, name_, false)).records.empty())
+    if (!must(application_support::replay_dead_letters(cluster_.admin, name_, false)).records.empty())
       note("replay");
   }
 
   void restart_actor() {
     note("restart");
-    control(command::actor_control::restart);
+    control(admin_requests::actor_control::restart);
   }
 
   /// A record that waited for the broker in its producer would not be punctual.
@@ -279,7 +279,7 @@ private:
 
   void rename() {
     note("rename");
-    must(command::rename_actor(cluster_.admin, name_, name_ + "a"));
+    must(application_support::rename_actor(cluster_.admin, name_, name_ + "a"));
     name_ += "a";
   }
 
@@ -287,7 +287,7 @@ private:
   void rescale() {
     const auto count = partitions_ + 1;
     const auto goes_on_writing = !has_other_partitioner_ && !transaction_;
-    if (const auto checked = command::rescale_actor(cluster_.admin, name_, {count}, true);
+    if (const auto checked = application_support::rescale_actor(cluster_.admin, name_, {count}, true);
         !checked && checked.error().detail.ends_with("migrate first"))
       return;
     is_rescaling_ = true;
@@ -305,7 +305,7 @@ private:
       return wait(done, limit);
     };
     admin_client admin{access};
-    must(command::rescale_actor(admin, name_, {count}));
+    must(application_support::rescale_actor(admin, name_, {count}));
     note("rescaled");
     partitions_ = count;
     is_rescaling_ = false;

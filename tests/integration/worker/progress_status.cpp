@@ -59,7 +59,7 @@ struct watched : shop {
 
   std::string status_after(std::chrono::milliseconds time) {
     advance(time);
-    const auto status = command::read_cluster_status(admin).value();
+    const auto status = operations::read_cluster_status(admin).value();
     return strings::join(status.actor_problems, "", [](const auto& text) { return "problem: " + text; })
            + strings::join(status.warnings, "");
   }
@@ -137,7 +137,7 @@ CAF_TEST(every kind of dead letter is reported until the replay) {
       cluster.write("in", {{"ada", kind}});
     CHECK_CONTAINS(kind + cluster.status_after(8s), kind + "actor a has dead letters");
     is_service_down = false;
-    CAF_REQUIRE(command::replay_dead_letters(cluster.admin, "a", false));
+    CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "a", false));
     CAF_CHECK_EQUAL(cluster.status_after(2s), "");
   }
 }
@@ -152,7 +152,7 @@ CAF_TEST(newer input waits for the backlog of a rescale however long that takes)
     staying += "s";
   cluster.write("in", {{staying, "wait"}, {key, "1"}, {key, "2"}});
   CAF_REQUIRE(cluster.reports("the service is down"));
-  CAF_CHECK_EQUAL(command::rescale_actor(cluster.admin, "a", {2}).value().backlog, 3);
+  CAF_CHECK_EQUAL(application_support::rescale_actor(cluster.admin, "a", {2}).value().backlog, 3);
   cluster.write("in", {{key, "3"}});
   CHECK_CONTAINS(cluster.status_after(80s), "has a backlog from before its rescale (3)");
   CAF_CHECK(cluster.instances("a").at(0).stalled_input && !cluster.instances("a").at(1).stalled_input);

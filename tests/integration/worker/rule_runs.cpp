@@ -106,7 +106,7 @@ public:
     write_backlog();
     cluster_.advance(25s);
     if (type_.traits().is_entity)
-      CAF_REQUIRE(command::rescale_actor(cluster_.admin, "a", {5}));
+      CAF_REQUIRE(application_support::rescale_actor(cluster_.admin, "a", {5}));
     outside.is_blocked = false;
     pause(false);
     restart_a_node();

@@ -134,7 +134,7 @@ private:
         CAF_REQUIRE_LESS(attempt, 5);
       } catch (const killed_command&) {
         if (random_.one_in(2))
-          (void)command::control_actor(cluster_.admin, actor, command::actor_control::resume);
+          (void)admin_requests::control_actor(cluster_.admin, actor, admin_requests::actor_control::resume);
         else
           inject_fault();
         cluster_.advance(std::chrono::milliseconds{random_.below(1'500)});
@@ -144,12 +144,12 @@ private:
   }
 
   void resume(const std::string& actor) {
-    CAF_REQUIRE(command::control_actor(cluster_.admin, actor, command::actor_control::resume));
+    CAF_REQUIRE(admin_requests::control_actor(cluster_.admin, actor, admin_requests::actor_control::resume));
   }
 
   void rescale(const std::string& actor, std::int32_t instances) {
     interrupt_and_repeat(actor, [&](admin_client& admin) {
-      return command::rescale_actor(admin, actor, {instances}).map([](const auto&) {});
+      return application_support::rescale_actor(admin, actor, {instances}).map([](const auto&) {});
     });
     resume(actor);
   }
@@ -158,8 +158,8 @@ private:
 
   void rename_transfers() {
     interrupt_and_repeat(transfers_, [&](admin_client& admin) {
-      const auto done = command::rename_actor(admin, "transfers", "payments");
-      return done || !command::find_actor(admin, "transfers") ? result<void>{} : done.map([](bool) {});
+      const auto done = application_support::rename_actor(admin, "transfers", "payments");
+      return done || !admin_requests::find_actor(admin, "transfers") ? result<void>{} : done.map([](bool) {});
     });
     resume(transfers_ = "payments");
   }

@@ -158,16 +158,16 @@ private:
       if (actor.name == "price")
         cluster_.define(actor);
     cluster_.advance(std::chrono::seconds{1});
-    require(command::replay_dead_letters(admin_, "price"));
-    require(command::await_actors(admin_, {}, patience_ms));
+    require(application_support::replay_dead_letters(admin_, "price"));
+    require(application_support::await_actors(admin_, {}, patience_ms));
   }
 
   results finish() {
-    require(command::await_actors(admin_, {}, patience_ms));
+    require(application_support::await_actors(admin_, {}, patience_ms));
     if (drawn_.has_replay)
       replay_letters();
-    require(command::close_windows(admin_, "windows", INT64_MAX));
-    require(command::await_actors(admin_, {}, patience_ms));
+    require(application_support::close_windows(admin_, "windows", INT64_MAX));
+    require(application_support::await_actors(admin_, {}, patience_ms));
     auto records_of = [this](const std::string& topic) {
       keys_and_values records;
       for (const auto& one : cluster_.records(topic))

@@ -105,9 +105,9 @@ public:
       return found;
     note("rebuild");
     earlier_results_ = cluster_.records("out").size();
-    require(command::plan_actor_reset(admin_, actors_.back().name,
-                                      command::start_point{command::start_point::kind::beginning})
-                .and_then([this](const auto& plan) { return command::reset_actor(admin_, plan); }));
+    require(admin_requests::plan_actor_reset(admin_, actors_.back().name,
+                                             admin_requests::start_point{admin_requests::start_point::kind::beginning})
+                .and_then([this](const auto& plan) { return admin_requests::reset_actor(admin_, plan); }));
     return settle();
   }
 
@@ -200,7 +200,7 @@ private:
   void pause() {
     const auto& name = any_actor().name;
     note("pause " + name);
-    require(command::control_actor(admin_, name, command::actor_control::pause));
+    require(admin_requests::control_actor(admin_, name, admin_requests::actor_control::pause));
   }
 
   void redefine() {
@@ -251,7 +251,7 @@ private:
       return wait(done, limit);
     };
     admin_client admin{access};
-    require(command::rescale_actor(admin, actor.name, {count}));
+    require(application_support::rescale_actor(admin, actor.name, {count}));
     for (const auto& topic : actor.inputs)
       partitions_[topic] = count;
     if (count < 6 && random_.one_in(3)) {
@@ -263,7 +263,7 @@ private:
   void rename() {
     auto& name = any_actor().name;
     note("rename " + name);
-    require(command::rename_actor(admin_, name, name + "x"));
+    require(application_support::rename_actor(admin_, name, name + "x"));
     name += "x";
   }
 
@@ -274,7 +274,7 @@ private:
       require(client::ask<client::producer_closed>(cluster_.client().access(), std::exchange(transaction_, {}),
                                                    client::close_producer{}));
     for (const auto& actor : actors_)
-      require(command::control_actor(admin_, actor.name, command::actor_control::resume));
+      require(admin_requests::control_actor(admin_, actor.name, admin_requests::actor_control::resume));
   }
 
   // --- the end ---
@@ -286,9 +286,9 @@ private:
 
   std::string settle() {
     for (const auto& actor : actors_) // nothing waits for a record that is not due yet
-      if (actor.type == "delay" && command::await_actors(admin_, {actor.name}, patience_ms))
+      if (actor.type == "delay" && application_support::await_actors(admin_, {actor.name}, patience_ms))
         cluster_.advance(std::chrono::seconds{std::stoi(actor.options.at("after"))});
-    const auto waited = command::await_actors(admin_, {}, patience_ms);
+    const auto waited = application_support::await_actors(admin_, {}, patience_ms);
     const auto after_wait = sent();
     cluster_.advance(1s);
     const auto found = sent();

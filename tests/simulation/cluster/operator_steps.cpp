@@ -35,14 +35,16 @@ void operator_steps::step() {
 
 void operator_steps::drain() {
   drained_ = node_id{static_cast<std::int32_t>(1 + driver_.draw(4))};
-  driver_.await_admin(cluster(), "a drain",
-                      [this](admin_client& admin) { return command::set_drained(admin, {drained_->value()}, true); });
+  driver_.await_admin(cluster(), "a drain", [this](admin_client& admin) {
+    return admin_requests::set_drained(admin, {drained_->value()}, true);
+  });
 }
 
 void operator_steps::finish() {
   if (auto broker = std::exchange(drained_, std::nullopt))
-    driver_.await_admin(cluster(), "the end of a drain",
-                        [&](admin_client& admin) { return command::set_drained(admin, {broker->value()}, false); });
+    driver_.await_admin(cluster(), "the end of a drain", [&](admin_client& admin) {
+      return admin_requests::set_drained(admin, {broker->value()}, false);
+    });
 }
 
 void operator_steps::change_config() {
@@ -66,7 +68,7 @@ void operator_steps::refill() {
   if (std::ssize(replicas) < (drawn.wipes || drawn.caching ? 3 : 2)) // another replica may lose its disk or cache
     return;
   auto& node = **std::ranges::find(cluster().nodes, replicas[driver_.world.random.below(replicas.size())], &member::id);
-  const command::refill_target target{topic->name, name.partition, node.id().value()};
+  const operations::refill_target target{topic->name, name.partition, node.id().value()};
   auto has_old_log = [&] {
     const auto disk = node.disk().durable_copy();
     return std::ranges::any_of(config::data_directories_of(node.options()), [&](const std::string& directory) {
@@ -78,13 +80,13 @@ void operator_steps::refill() {
   std::optional<offset> old_end; // of a log that must be set aside
   driver_.operate(cluster(), fmt::format("refill {}-{} on {}", target.topic, name.partition.value(), target.broker),
                   [&](admin_client& admin) {
-                    emptied = command::check_refill(admin, target).and_then([&](const auto& found) {
-                      auto logs = command::describe_replica_logs(admin, {{target.topic, {name.partition}}});
+                    emptied = operations::check_refill(admin, target).and_then([&](const auto& found) {
+                      auto logs = operations::describe_replica_logs(admin, {{target.topic, {name.partition}}});
                       const auto& log = logs[{target.topic, name.partition, target.broker}];
                       if (log.start < log.end && !drawn.removes_records()
                           && std::ranges::count(found.partitions.front().in_sync, target.broker) > 0)
                         old_end = offset{log.end};
-                      return command::begin_refill(admin, target);
+                      return operations::begin_refill(admin, target);
                     });
                     return emptied.map([](leader_epoch) {});
                   });

@@ -36,7 +36,7 @@ member* stopped_survivor(const site& victim, disaster kind) {
 }
 
 /// The offsets that the restore lists in other histories.
-conservation::selection left_in_other_histories(const command::restore_plan& plan, bool is_above_end) {
+conservation::selection left_in_other_histories(const operations::restore_plan& plan, bool is_above_end) {
   std::map<place, std::pair<std::int64_t, std::int64_t>> named;
   for (const auto& topic : plan.topics)
     for (std::int32_t number = 0; const auto& one : topic.partitions) {
@@ -53,17 +53,17 @@ conservation::selection left_in_other_histories(const command::restore_plan& pla
 }
 
 /// The offsets above the end at which the restore says that a damaged partition comes back.
-conservation::selection left_behind_damage(const command::restore_plan& plan) {
+conservation::selection left_behind_damage(const operations::restore_plan& plan) {
   std::map<place, std::int64_t> ends;
   for (const auto& topic : plan.topics)
     for (std::size_t i = 0; i < topic.partitions.size(); ++i)
       for (const auto& note : plan.notes)
-        if (note.starts_with(command::partition_label(topic.name, i) + " is damaged and comes back"))
+        if (note.starts_with(operations::partition_label(topic.name, i) + " is damaged and comes back"))
           ends[{original_of(topic.name), static_cast<std::int32_t>(i)}] = topic.partitions[i].state.end.value();
   return [ends](const place& where, std::int64_t offset) { return ends.contains(where) && offset >= ends.at(where); };
 }
 
-void delete_advised_group(driver& runs, site& at, const command::restore_plan& plan) {
+void delete_advised_group(driver& runs, site& at, const operations::restore_plan& plan) {
   if (strings::join(plan.notes, " ").find("`troupe group delete " + std::string{actor_name}) != std::string::npos)
     runs.await_admin(at, "the deletion of the actor's group", [](admin_client& admin) {
       auto deleted = admin.delete_group(actor_name);
@@ -113,8 +113,8 @@ void disaster_course::settle(site& next, census left, const metadata::metadata_i
   add_surviving_commits(driver_, victim_, image, left);
   chosen_history chosen;
   if (has_store(next))
-    chosen =
-        choose_history(driver_, next, keeps_store ? command::kept_history::store : command::kept_history::disks, image);
+    chosen = choose_history(driver_, next,
+                            keeps_store ? operations::kept_history::store : operations::kept_history::disks, image);
   driver_.world.records.survive(next.drawn.name, left, [&](const place& where) {
     using enum operator_choice::history;
     return operator_choice{keeps_store && !chosen.kept_on_disks.contains(where.topic) ? store : disks,
@@ -159,7 +159,7 @@ void disaster_course::recover(site& next) {
   driver_.copies.add_disks(next.drawn.name, left, *planned->image, survived);
   start_in_any_order(next, left);
   if (has_store(next) && driver_.draw(2) == 0) // as the node does without `recover --keep`
-    attach_tiers(driver_, next, command::kept_history::additions);
+    attach_tiers(driver_, next, operations::kept_history::additions);
   settle(next, std::move(survivors), *planned->image, has_store(next) && driver_.draw(2) == 1);
   auto kept = driver_.take_census();
   driver_.copies.add_set_aside(next.drawn.name, next.present_nodes(), kept);
@@ -224,7 +224,7 @@ void disaster_course::restore(site& next) {
   auto source_id = cluster_id_of(victim_);
   const auto& objects = driver_.world.store.bucket().objects();
   auto snapshot = objects.lower_bound(tier::snapshots_folder(source_id));
-  command::restore_plan plan;
+  operations::restore_plan plan;
   if (snapshot != objects.end() && snapshot->first.starts_with(tier::snapshots_folder(source_id)))
     driver_.await(
         "the restore",
@@ -262,7 +262,7 @@ void disaster_course::restore(site& next) {
 void disaster_course::start_afresh(site& next) {
   driver_.await_admin(next, "the end of all drains", [&](admin_client& admin) {
     return admin.live_brokers().and_then(
-        [&](const auto& brokers) { return command::set_drained(admin, brokers, false); });
+        [&](const auto& brokers) { return admin_requests::set_drained(admin, brokers, false); });
   });
   if (&next != &driver_.first()) {
     driver_.check_copies("after a disaster");
@@ -299,7 +299,7 @@ site& disaster_course::start_clone() {
   victim_.store_checks.reset(); // two writers share the folders
   if (driver_.draw(2) == 0)     // a fresh clone may win the store
     copy_disks();
-  driver_.on_delay = [&runs = driver_] { attach_tiers(runs, runs.first(), command::kept_history::disks); };
+  driver_.on_delay = [&runs = driver_] { attach_tiers(runs, runs.first(), operations::kept_history::disks); };
   auto drawn = victim_.drawn;
   drawn.name = "clone ";
   drawn.is_clone = true;
@@ -328,7 +328,8 @@ void end_clone(driver& runs, site& clone) {
   runs.heal();
   runs.run_for(late_put_max_ms);
   runs.on_delay = nullptr;
-  runs.await("`tier attach`", [&] { return attach_tiers(runs, runs.first(), command::kept_history::disks).problem; });
+  runs.await("`tier attach`",
+             [&] { return attach_tiers(runs, runs.first(), operations::kept_history::disks).problem; });
   runs.first().has_had_clone = true;
   runs.first().start_store_checks();
 }

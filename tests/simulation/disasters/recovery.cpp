@@ -50,7 +50,7 @@ bool is_serving(const site& at, const member& node) {
 }
 
 /// The dry run lists what a replica that is offline would lose.
-void note_listed_losses(driver& runs, site& at, const std::vector<command::election_preview>& previews) {
+void note_listed_losses(driver& runs, site& at, const std::vector<operations::election_preview>& previews) {
   for (const auto& one : previews)
     for (const auto& replica : one.replicas)
       if (!replica.log && one.leader >= 0)
@@ -64,7 +64,7 @@ void elect_uncleanly(driver& runs, site& at, const admin_client::partitions_by_t
     return;
   runs.note("operator: unclean elections in " + std::to_string(partitions.size()) + " topics");
   runs.with_admin(at, [&](admin_client& admin) {
-    if (auto previews = command::preview_elections(admin, partitions, true)) {
+    if (auto previews = operations::preview_elections(admin, partitions, true)) {
       note_listed_losses(runs, at, *previews);
       static_cast<void>(admin.elect_leaders(partitions, true));
     }
@@ -170,8 +170,8 @@ void abort_hanging_transactions(driver& runs, site& at) {
 void reset_placed_actor(driver& runs, site& at) {
   if (at.image().actors().contains(actor_name))
     runs.await_admin(at, "the reset of the actor", [&](admin_client& admin) {
-      return command::plan_actor_reset(admin, actor_name, command::start_point{})
-          .and_then([&](const command::actor_reset& plan) {
+      return admin_requests::plan_actor_reset(admin, actor_name, admin_requests::start_point{})
+          .and_then([&](const admin_requests::actor_reset& plan) {
             for (const auto& [partition, from] : plan.offsets.value().at(at.drawn.topic_of(workload::input).name))
               runs.actor_resets.emplace(partition.value(), from.value());
             return reset_actor(admin, plan);

@@ -14,7 +14,7 @@ namespace troupe::simulation::cluster {
 
 namespace {
 
-command::opened_store open_bucket(driver& runs, const site& at, std::string cluster_id) {
+operations::opened_store open_bucket(driver& runs, const site& at, std::string cluster_id) {
   return {std::make_shared<bucket_view>(runs.world.store.bucket()), at.drawn.nodes.front().object_store,
           std::move(cluster_id)};
 }
@@ -23,59 +23,61 @@ result<void> without_problems(const std::vector<std::string>& problems) {
   return problems.empty() ? result<void>{} : fail(errc::invalid_request, strings::join(problems, "; "));
 }
 
-restore_result run_restore(driver& runs, site& into, const std::string& source_id, command::restore_choices choices) {
+restore_result run_restore(driver& runs, site& into, const std::string& source_id,
+                           operations::restore_choices choices) {
   choices.lists_all = true;
   restore_result done;
   done.problem = runs.operate(into, "restore " + choices.new_name, [&](admin_client& admin) -> result<void> {
     std::set<std::string> intact;
-    auto planned = command::make_restore_plan(choices, false, open_bucket(runs, into, source_id), admin, intact, {});
+    auto planned = operations::make_restore_plan(choices, false, open_bucket(runs, into, source_id), admin, intact, {});
     if (!planned)
       return fail(std::move(planned));
     auto& plan = done.plan = planned->plan;
     if (!plan.blockers.empty())
       return without_problems(plan.blockers);
-    command::progress_sink unseen;
-    const auto outcome = command::run_restore(admin, *open_bucket(runs, into, source_id).objects, plan, 10'000, unseen);
+    operations::progress_sink unseen;
+    const auto outcome =
+        operations::run_restore(admin, *open_bucket(runs, into, source_id).objects, plan, 10'000, unseen);
     plan.has_damage |= outcome.lacks_records;
-    return without_problems(command::restore_problems(plan, &outcome));
+    return without_problems(operations::restore_problems(plan, &outcome));
   });
   spdlog::info("{}", strings::join(done.plan.notes, "; "));
   return done;
 }
 
 restore_result restore_skipping_damage(driver& runs, site& into, const std::string& source_id,
-                                       command::restore_choices choices) {
+                                       operations::restore_choices choices) {
   auto done = run_restore(runs, into, source_id, choices);
   choices.skips_damaged = done.plan.has_damage;
   if (!done.problem.empty() && choices.skips_damaged)
     done = run_restore(runs, into, source_id, choices);
   auto needs_repair = [](const auto& topic) {
-    return std::ranges::any_of(topic.partitions, &command::partition_plan::needs_repair);
+    return std::ranges::any_of(topic.partitions, &operations::partition_plan::needs_repair);
   };
   if (std::ranges::any_of(done.plan.topics, needs_repair))
     runs.await("the repair of a restored topic", [&] { return repair_tiers(runs, into); });
   return done;
 }
 
-std::string run_upkeep(driver& runs, site& at, const std::string& name, const command::upkeep_choices& choices,
-                       const std::function<result<void>(const command::upkeep&)>& run) {
+std::string run_upkeep(driver& runs, site& at, const std::string& name, const operations::upkeep_choices& choices,
+                       const std::function<result<void>(const operations::upkeep&)>& run) {
   return runs.operate(at, "tier " + name, [&](admin_client& admin) {
     return run({choices, open_bucket(runs, at, cluster_id_of(at)), admin});
   });
 }
 
-conservation::selection range_of(const std::string& topic, partition_id partition, command::offset_range range) {
+conservation::selection range_of(const std::string& topic, partition_id partition, operations::offset_range range) {
   return [named = place{original_of(topic), partition.value()}, range](const place& where, std::int64_t at) {
     return where == named && offset{at} >= range.base && offset{at} < range.end;
   };
 }
 
-conservation::selection planned_range(const command::partition_choice& one, command::offset_range range) {
+conservation::selection planned_range(const operations::partition_choice& one, operations::offset_range range) {
   return range_of(one.topic, one.name.partition, range);
 }
 
 /// Whether the log may have records that were written without a look at the store, or has others than the store.
-bool has_records_of_its_own(const command::partition_choice& one, const metadata::metadata_image& surviving) {
+bool has_records_of_its_own(const operations::partition_choice& one, const metadata::metadata_image& surviving) {
   const auto* before = surviving.find_partition(one.name);
   return !before || !before->tier->history.is_checked() || one.log->last_epoch() > before->leader_epoch
          || one.shared_end < std::min(one.log->end, one.other->state.end);
@@ -83,12 +85,12 @@ bool has_records_of_its_own(const command::partition_choice& one, const metadata
 
 } // namespace
 
-void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan) {
+void check_listed_losses(driver& runs, const site& at, const operations::attachment_plan& plan) {
   for (const auto& one : plan.partitions) {
     spdlog::info("{}: the disks end at {}, the store at {}; keeps the {} {}", one.label(), one.on_disks().end.value(),
                  one.other ? one.other->state.end.value() : -1,
-                 one.keeps == command::kept_history::disks ? "disks" : "store", one.remark);
-    if (one.keeps != command::kept_history::disks)
+                 one.keeps == operations::kept_history::disks ? "disks" : "store", one.remark);
+    if (one.keeps != operations::kept_history::disks)
       continue;
     runs.copies.note_listed_heads(tier::partition_folder(plan.cluster.cluster_id, one.name));
     if (one.other) // that history includes the records that it has deleted
@@ -98,7 +100,7 @@ void check_listed_losses(driver& runs, const site& at, const command::attachment
   }
   for (const auto& [id, name] : plan.newer.topics) {
     const auto left = runs.copies.place_of({topic_id::parse(id).value(), {}});
-    if (left && !command::is_restored_topic(plan.newer, id))
+    if (left && !operations::is_restored_topic(plan.newer, id))
       runs.world.records.listed(at.drawn.name,
                                 [&](const place& where, std::int64_t) { return where.topic == left->topic; });
   }
@@ -114,11 +116,11 @@ bool is_in_a_snapshot(driver& runs, const topic_id& topic) {
 }
 
 std::string repair_tiers(driver& runs, site& at) {
-  return run_upkeep(runs, at, "repair", {}, [](const command::upkeep& run) {
-    return command::plan_repairs(run).and_then([&](const auto& repairs) {
+  return run_upkeep(runs, at, "repair", {}, [](const operations::upkeep& run) {
+    return operations::plan_repairs(run).and_then([&](const auto& repairs) {
       std::vector<std::string> problems;
       for (const auto& one : repairs)
-        if (auto done = command::carry_out_repair(run, one); !done)
+        if (auto done = operations::carry_out_repair(run, one); !done)
           problems.push_back(one.label() + ": " + done.error().message());
       return without_problems(problems);
     });
@@ -126,23 +128,23 @@ std::string repair_tiers(driver& runs, site& at) {
 }
 
 void close_tier_gaps(driver& runs, site& at) {
-  auto has_gap = [](const command::live_topic& topic) {
-    return std::ranges::any_of(topic.partitions, &command::live_partition::has_gap);
+  auto has_gap = [](const operations::live_topic& topic) {
+    return std::ranges::any_of(topic.partitions, &operations::live_partition::has_gap);
   };
-  auto close = [&](const command::upkeep& run) -> result<void> {
-    const auto cluster = command::describe_store(run, true);
+  auto close = [&](const operations::upkeep& run) -> result<void> {
+    const auto cluster = operations::describe_store(run, true);
     if (!cluster || std::ranges::none_of(cluster->topics, has_gap))
       return cluster.map([](const auto&) {});
-    for (const auto& one : command::plan_repairs(run).value_or(std::vector<command::partition_repair>{})) {
+    for (const auto& one : operations::plan_repairs(run).value_or(std::vector<operations::partition_repair>{})) {
       const auto* state = at.image().find_partition(one.name);
       if (!one.plan.raises_end || !state)
         continue;
       if (one.refusal.find("troupe cluster refill") != std::string::npos) {
-        static_cast<void>(command::begin_refill(run.admin, {one.topic, one.name.partition, state->leader.value()}));
+        static_cast<void>(operations::begin_refill(run.admin, {one.topic, one.name.partition, state->leader.value()}));
       } else if (one.refusal.empty()) {
         for (const auto& lost : one.plan.lost)
           runs.world.records.check_gap(at.drawn.name, range_of(one.topic, one.name.partition, lost));
-        static_cast<void>(command::carry_out_repair(run, one));
+        static_cast<void>(operations::carry_out_repair(run, one));
       }
     }
     return fail(errc::busy, "a leader lacks records");
@@ -150,17 +152,18 @@ void close_tier_gaps(driver& runs, site& at) {
   runs.await("leaders without a gap", [&] { return run_upkeep(runs, at, "status", {}, close); });
 }
 
-attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, const std::vector<std::string>& topics) {
+attach_result attach_tiers(driver& runs, site& at, operations::kept_history keep,
+                           const std::vector<std::string>& topics) {
   attach_result done;
-  auto attach = [&](const command::upkeep& run) {
-    auto planned = command::plan_attachment(run).map([&](const auto& plan) { done.plan = plan; });
+  auto attach = [&](const operations::upkeep& run) {
+    auto planned = operations::plan_attachment(run).map([&](const auto& plan) { done.plan = plan; });
     if (!planned || !done.plan.needs_choice())
       return planned;
     auto unblocked = without_problems(done.plan.blockers());
-    if (!unblocked && keep != command::kept_history::additions)
+    if (!unblocked && keep != operations::kept_history::additions)
       return unblocked;
-    command::progress_sink unseen;
-    return command::attach(run, done.plan, unseen).and_then([&](const auto&) { return unblocked; });
+    operations::progress_sink unseen;
+    return operations::attach(run, done.plan, unseen).and_then([&](const auto&) { return unblocked; });
   };
   constexpr std::array words{"", "disks", "store", "additions"};
   done.problem =
@@ -168,7 +171,7 @@ attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, c
   return done;
 }
 
-chosen_history choose_history(driver& runs, site& at, command::kept_history keep,
+chosen_history choose_history(driver& runs, site& at, operations::kept_history keep,
                               const metadata::metadata_image& surviving) {
   chosen_history chosen;
   runs.await("`tier attach`", [&] {
@@ -178,7 +181,7 @@ chosen_history choose_history(driver& runs, site& at, command::kept_history keep
       if (one.blocker.find("--keep disks") != std::string::npos) {
         if (has_records_of_its_own(one, surviving)) // otherwise the cluster still owes what the store has
           chosen.kept_on_disks.insert(original_of(one.topic));
-        chosen.plans.push_back(attach_tiers(runs, at, command::kept_history::disks, {one.topic}).plan);
+        chosen.plans.push_back(attach_tiers(runs, at, operations::kept_history::disks, {one.topic}).plan);
       }
     return done.problem;
   });
@@ -187,14 +190,14 @@ chosen_history choose_history(driver& runs, site& at, command::kept_history keep
 
 void name_late_uploads(driver& runs, const site& at) {
   bucket_view store{runs.world.store.bucket()};
-  const command::backup_reader reader{store};
+  const operations::backup_reader reader{store};
   std::map<place, std::int64_t> ends;
   at.image().for_each_topic([&](const metadata::topic& topic) {
     for (std::int32_t number = 0; std::cmp_less(number, topic.partitions.size()); ++number) {
       const auto folder = tier::partition_folder(cluster_id_of(at), {topic.id, partition_id{number}});
       auto others = reader.head(folder).and_then([&](const auto& state) { return reader.other_heads(folder, state); });
       auto& listed = ends[{original_of(topic.name), number}];
-      for (const auto& [writer, end] : others ? command::history_ends_of(*others) : command::history_ends{})
+      for (const auto& [writer, end] : others ? operations::history_ends_of(*others) : operations::history_ends{})
         listed = std::max(listed, end.value());
     }
   });
@@ -240,10 +243,10 @@ void lose_and_repair_object(driver& runs, site& at, const census& read) {
 std::string clean_tiers(driver& runs, site& at) {
   runs.check_copies("before `tier clean`");
   runs.world.records.discard_other_histories(at.drawn.name);
-  auto done = run_upkeep(runs, at, "clean", {}, [](const command::upkeep& run) {
-    return command::plan_cleanup(run).and_then([&](const command::cleanup_plan& plan) {
+  auto done = run_upkeep(runs, at, "clean", {}, [](const operations::upkeep& run) {
+    return operations::plan_cleanup(run).and_then([&](const operations::cleanup_plan& plan) {
       std::size_t removed = 0;
-      return (plan.items.empty() ? result<void>{} : command::carry_out_cleanup(run, plan, removed)).and_then([&] {
+      return (plan.items.empty() ? result<void>{} : operations::carry_out_cleanup(run, plan, removed)).and_then([&] {
         return without_problems(plan.refusals);
       });
     });

@@ -12,8 +12,8 @@ struct operation_result {
   std::string problem; ///< empty if it succeeded
   Plan plan{};
 };
-using restore_result = operation_result<command::restore_plan>;
-using attach_result = operation_result<command::attachment_plan>;
+using restore_result = operation_result<operations::restore_plan>;
+using attach_result = operation_result<operations::attachment_plan>;
 
 /// `troupe restore` of a whole cluster. If that finds damage, it is repeated with --skip-damaged, as the command
 /// advises.
@@ -26,18 +26,18 @@ bool is_in_a_snapshot(driver& runs, const topic_id& topic);
 std::string repair_tiers(driver& runs, site& at);
 /// Follows the advice for each leader whose log starts above the tiered end: a refill, or else `tier repair`.
 void close_tier_gaps(driver& runs, site& at);
-attach_result attach_tiers(driver& runs, site& at, command::kept_history keep,
+attach_result attach_tiers(driver& runs, site& at, operations::kept_history keep,
                            const std::vector<std::string>& topics = {});
 
 struct chosen_history {
   std::set<std::string> kept_on_disks; ///< topics whose disks have records of their own, which rules out the store
-  std::vector<command::attachment_plan> plans;
+  std::vector<operations::attachment_plan> plans;
 };
 /// After a disaster, which has left the metadata `surviving`.
-chosen_history choose_history(driver& runs, site& at, command::kept_history keep,
+chosen_history choose_history(driver& runs, site& at, operations::kept_history keep,
                               const metadata::metadata_image& surviving);
 /// Shows the conservation check what the plan lists as lost, or as left in the store.
-void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan);
+void check_listed_losses(driver& runs, const site& at, const operations::attachment_plan& plan);
 /// Reads the other histories as `tier verify` does.
 void name_late_uploads(driver& runs, const site& at);
 /// The store loses a data object under the running cluster, and the operator repairs that. `read`: what it has served.

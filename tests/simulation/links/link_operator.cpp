@@ -42,9 +42,9 @@ std::string link_operator::configure(metadata::link_action action) {
   const auto is_new = action == metadata::link_action::create;
   std::string advice;
   auto problem = run(is_new ? "create" : "alter", [&](admin_client& admin) {
-    auto done = command::alter_link(admin, action, {.name = link_.name, .settings = settings});
+    auto done = admin_requests::alter_link(admin, action, {.name = link_.name, .settings = settings});
     for (const auto& message :
-         done&& is_new ? command::first_round_of(admin, whole()).problems : std::vector<links::problem>{})
+         done&& is_new ? operations::first_round_of(admin, whole()).problems : std::vector<mirror::problem>{})
       advice += message.text();
     return done;
   });
@@ -54,8 +54,8 @@ std::string link_operator::configure(metadata::link_action action) {
 
 std::string link_operator::set_paused(bool is_paused) {
   return run(is_paused ? "pause" : "resume", [&](admin_client& admin) {
-    return command::read_link(admin, whole())
-        .and_then([&](const auto& now) { return command::set_link_paused(admin, whole(), now, is_paused, false); })
+    return operations::read_link(admin, whole())
+        .and_then([&](const auto& now) { return operations::set_link_paused(admin, whole(), now, is_paused, false); })
         .map([](const auto&) {});
   });
 }
@@ -63,19 +63,19 @@ std::string link_operator::set_paused(bool is_paused) {
 std::string link_operator::change(const std::string& name, metadata::link_action action) {
   const auto restarts = action == metadata::link_action::repair || action == metadata::link_action::restart;
   const auto before = restarts ? driver_.take_census() : census{};
-  result<command::link_change> plan;
+  result<operations::link_change> plan;
   auto problem = run(name, [&](admin_client& admin) {
     if (restarts)
-      plan = command::plan_link_restart(admin, whole(), action, poller(admin));
+      plan = operations::plan_link_restart(admin, whole(), action, poller(admin));
     else if (action == metadata::link_action::remove)
-      plan = command::plan_link_deletion(admin, whole(), true);
+      plan = operations::plan_link_deletion(admin, whole(), true);
     else
-      plan = command::read_link(admin, whole()).map([&](const auto& now) {
-        return command::plan_link_failover(admin, whole(), now);
+      plan = operations::read_link(admin, whole()).map([&](const auto& now) {
+        return operations::plan_link_failover(admin, whole(), now);
       });
     if (plan && strings::join(plan->losses.warnings, " ").find("could not be checked") != std::string::npos)
       plan = fail(errc::busy, "the operator waits for a complete plan");
-    return plan.and_then([&](const auto& shown) { return command::apply_link_change(admin, shown, poller(admin)); });
+    return plan.and_then([&](const auto& shown) { return operations::apply_link_change(admin, shown, poller(admin)); });
   });
   if (plan) {
     follow_advice(strings::join(plan->losses.warnings, " "));
@@ -85,8 +85,8 @@ std::string link_operator::change(const std::string& name, metadata::link_action
   return problem;
 }
 
-void link_operator::accept(const command::link_change& plan, const census& before) {
-  spdlog::info("{}", command::losses_json(plan.losses).dump());
+void link_operator::accept(const operations::link_change& plan, const census& before) {
+  spdlog::info("{}", operations::losses_json(plan.losses).dump());
   // The command says that a transaction whose marker it discards may change its outcome.
   auto decided_at = [&](const place& where, std::int64_t at) {
     auto last = at;
@@ -145,10 +145,10 @@ void link_operator::follow_advice(const std::string& text) {
   }
 }
 
-std::optional<links::link_status> link_operator::status() {
-  std::optional<links::link_status> found;
+std::optional<mirror::link_status> link_operator::status() {
+  std::optional<mirror::link_status> found;
   driver_.with_admin(link_.mirror, [&](admin_client& admin) {
-    if (auto described = command::describe_link(admin, link_.name))
+    if (auto described = admin_requests::describe_link(admin, link_.name))
       found = std::move(*described);
   });
   return found;
@@ -160,9 +160,9 @@ void link_operator::create() {
 }
 
 std::string link_operator::check_offers(const std::vector<metadata::topic_ptr>& promoted) {
-  auto now = status().value_or(links::link_status{});
+  auto now = status().value_or(mirror::link_status{});
   for (const auto& topic : promoted) {
-    auto found = std::ranges::find(now.topics, topic->name, &links::topic_status::name);
+    auto found = std::ranges::find(now.topics, topic->name, &mirror::topic_status::name);
     if (found == now.topics.end() || !found->restart)
       return "no offer for " + topic->name;
     const auto& shown = found->restart->promoted_offsets;
@@ -222,7 +222,7 @@ std::string link_operator::summary() {
 }
 
 bool link_operator::reports_failure_of(const std::string& topic) {
-  auto round = status().value_or(links::link_status{}).link.sync.value_or(wire::link_sync_report{});
+  auto round = status().value_or(mirror::link_status{}).link.sync.value_or(wire::link_sync_report{});
   return std::ranges::any_of(round.topics, [&](const auto& one) { return one.name == topic && one.has_failed; });
 }
 
@@ -254,7 +254,7 @@ void link_operator::tend() {
 }
 
 void link_operator::check_status() {
-  auto round = status().value_or(links::link_status{}).link.sync.value_or(wire::link_sync_report{});
+  auto round = status().value_or(mirror::link_status{}).link.sync.value_or(wire::link_sync_report{});
   if (round.is_another_cluster)
     driver_.world.report.fail(outcome::correctness, "link " + link_.name + " reports another cluster without a cause");
   for (const auto& topic : round.topics)
@@ -275,16 +275,15 @@ std::string link_operator::find_mirror() const {
 void link_operator::promote() {
   auto attempt = [this](admin_client& admin) {
     auto watch = poller(admin);
-    return command::plan_promotion(admin, whole(), watch, false).and_then([&](const auto& plan) -> result<void> {
+    return operations::plan_promotion(admin, whole(), watch, false).and_then([&](const auto& plan) -> result<void> {
       std::string obstacles;
       for (const auto& one : plan.obstacles)
         obstacles += one.text() + ". ";
       if (!obstacles.empty())
         return fail(errc::busy, obstacles);
       auto closing = poller(admin);
-      return command::close_mirrors(admin, whole(), metadata::link_action::promote, plan.topics, closing).and_then([&] {
-        return closing.await_round();
-      });
+      return operations::close_mirrors(admin, whole(), metadata::link_action::promote, plan.topics, closing)
+          .and_then([&] { return closing.await_round(); });
     });
   };
   driver_.await("a promotion to be accepted", [&]() -> std::string {

@@ -38,16 +38,16 @@ private:
   void follow_advice(const std::string& text);
 
   const metadata::metadata_image& image() const { return link_.mirror.image(); }
-  command::link_selection whole() const { return {link_.name, {}}; }
-  command::link_poller poller(admin_client& admin) const { return {admin, whole(), 8'000}; }
+  operations::link_selection whole() const { return {link_.name, {}}; }
+  operations::link_poller poller(admin_client& admin) const { return {admin, whole(), 8'000}; }
   /// These return the error, if any.
   std::string run(const std::string& name, const std::function<result<void>(admin_client&)>& operation);
   std::string configure(metadata::link_action action);
   std::string set_paused(bool is_paused);
   /// Tells the checkers what the plan discards.
   std::string change(const std::string& name, metadata::link_action action);
-  void accept(const command::link_change& plan, const census& before);
-  std::optional<links::link_status> status();
+  void accept(const operations::link_change& plan, const census& before);
+  std::optional<mirror::link_status> status();
   std::string check_offers(const std::vector<metadata::topic_ptr>& promoted);
   std::string find_mirror() const;
 

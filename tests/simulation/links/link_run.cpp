@@ -354,7 +354,7 @@ void linked_clusters::finish() {
   if (driver_.first().drawn.has(feature::actor))
     steps.emplace_back([&] {
       driver_.await_admin(driver_.first(), "the pause of the actor", [](admin_client& admin) {
-        return command::control_actor(admin, actor_name, command::actor_control::pause);
+        return admin_requests::control_actor(admin, actor_name, admin_requests::actor_control::pause);
       });
     });
   if (drawn.ending == link_ending::repair_and_promotion) {

@@ -10,6 +10,7 @@
 
 using namespace troupe;
 using namespace troupe::command;
+using namespace troupe::operations;
 
 namespace {
 

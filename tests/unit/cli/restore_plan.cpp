@@ -11,7 +11,7 @@
 #include "caf/test/unit_test.hpp"
 
 using namespace troupe;
-using namespace troupe::command;
+using namespace troupe::operations;
 
 namespace {
 

@@ -5,7 +5,8 @@
 
 #include "caf/test/unit_test.hpp"
 
-using namespace troupe::command;
+using namespace troupe::admin_requests;
+using namespace troupe::operations;
 using kind = start_point::kind;
 
 namespace {

@@ -7,7 +7,7 @@
 #include "tests/unit/runtime/tier/tier_rig.hpp"
 
 using namespace troupe;
-using namespace troupe::command;
+using namespace troupe::operations;
 
 namespace {
 

@@ -20,7 +20,7 @@ struct leaderless {
   }
 
   bool says(const char* words) const {
-    return command::why_waiting(partition, "t", cluster, quorum).find(words) != std::string::npos;
+    return operations::why_waiting(partition, "t", cluster, quorum).find(words) != std::string::npos;
   }
 
   wire::describe_topic_partitions_response::partition partition;

@@ -10,7 +10,7 @@
 #include <random>
 
 using namespace troupe;
-using namespace troupe::command;
+using namespace troupe::operations;
 
 namespace {
 

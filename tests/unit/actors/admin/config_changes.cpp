@@ -7,8 +7,8 @@
 
 using namespace troupe;
 using namespace troupe::admin;
-using command::discard_warnings;
-using command::new_topic_warnings;
+using operations::discard_warnings;
+using operations::new_topic_warnings;
 
 namespace {
 

@@ -19,35 +19,35 @@ namespace {
 
 /// Leaves the metadata as they were before the first upload.
 void forget_uploads(admin_client& admin, const std::string& topic) {
-  auto head = command::describe_tiers(admin, std::nullopt).value().topics.at(topic).partitions.at(0).head;
+  auto head = admin_requests::describe_tiers(admin, std::nullopt).value().topics.at(topic).partitions.at(0).head;
   auto state = tier::decode_head(head.view()).value();
   const auto previous = static_cast<std::int64_t>(state.sequence++);
   state.end = state.start;
   state.last_epoch = no_leader_epoch;
   wire::restore_topic_request request{topic};
   request.repairs = {{0, previous, tier::encode_head(state)}};
-  CAF_REQUIRE(command::restore_topic(admin, std::move(request)));
+  CAF_REQUIRE(admin_requests::restore_topic(admin, std::move(request)));
 }
 
 std::int64_t local_start_on(tiered_cluster& cluster, int broker) {
   auto admin = cluster.admin();
-  return command::describe_replica_logs(admin, {{"t", {partition_id{0}}}})[{"t", partition_id{0}, broker}]
+  return operations::describe_replica_logs(admin, {{"t", {partition_id{0}}}})[{"t", partition_id{0}, broker}]
       .start.value();
 }
 
 std::string problem_of(admin_client& admin) {
-  return command::describe_tiers(admin, std::nullopt).value().topics.at("t").partitions.at(0).problem;
+  return admin_requests::describe_tiers(admin, std::nullopt).value().topics.at("t").partitions.at(0).problem;
 }
 
 /// As `troupe tier repair --yes`. Returns why it refuses.
 std::string repair(tiered_cluster& cluster, admin_client& admin) {
-  const command::upkeep_choices choices;
-  const command::opened_store store{std::make_shared<simulation::bucket_view>(cluster.runtime.store.bucket()),
-                                    "file:///objects", admin.describe_cluster().value().id};
-  const command::upkeep run{choices, store, admin};
-  const auto repairs = command::plan_repairs(run).value();
+  const operations::upkeep_choices choices;
+  const operations::opened_store store{std::make_shared<simulation::bucket_view>(cluster.runtime.store.bucket()),
+                                       "file:///objects", admin.describe_cluster().value().id};
+  const operations::upkeep run{choices, store, admin};
+  const auto repairs = operations::plan_repairs(run).value();
   CAF_REQUIRE_EQUAL(repairs.size(), 1u);
-  const auto done = command::carry_out_repair(run, repairs.front());
+  const auto done = operations::carry_out_repair(run, repairs.front());
   return done ? "" : done.error().detail;
 }
 
@@ -100,7 +100,7 @@ CAF_TEST(a follower keeps what its leader lacks and a repair sends the operator 
   cluster.restart(2);
   CAF_REQUIRE(cluster.eventually([&] { return cluster.partition(1, "t").isr_nodes.size() == 2; }));
   CAF_CHECK(repair(cluster, admin).ends_with("`troupe cluster refill t --partition 0 --node 1`"));
-  CAF_REQUIRE(command::begin_refill(admin, {"t", partition_id{0}, 1}));
+  CAF_REQUIRE(operations::begin_refill(admin, {"t", partition_id{0}, 1}));
   CAF_CHECK(cluster.uploads("t", 3));
   CAF_CHECK(cluster.has_all_records("t"));
 }
@@ -112,14 +112,14 @@ CAF_TEST(a loss does not move the log start and the plan of a failback names it)
   cluster.write("t", 3);
   CAF_REQUIRE(cluster.evicts("t", 3));
   auto admin = cluster.admin();
-  const links::loss_plan kept{.topics = {"t"}};
-  CAF_CHECK(command::add_failback_gaps(admin, kept).value() == kept);
+  const mirror::loss_plan kept{.topics = {"t"}};
+  CAF_CHECK(operations::add_failback_gaps(admin, kept).value() == kept);
 
   forget_uploads(admin, "t");
   cluster.write("t", 1);
   cluster.runtime.advance(std::chrono::seconds{5});
   CAF_CHECK(problem_of(admin).starts_with("offsets 0 to 2 are neither"));
-  command::cluster_log_reader reader{admin, admin.describe_topic("t").value(), 1'000};
+  operations::cluster_log_reader reader{admin, admin.describe_topic("t").value(), 1'000};
   CAF_CHECK(!reader.read(offset{0}, false));
   for (const auto objects = cluster.runtime.store.bucket().objects(); const auto& [key, content] : objects)
     if (key.ends_with(".data")) // or the repair would list it again
@@ -129,12 +129,12 @@ CAF_TEST(a loss does not move the log start and the plan of a failback names it)
   CAF_REQUIRE(cluster.uploads("t", 4));
   CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::earliest), 0);
   CAF_CHECK(cluster.keys("t") == tiered_cluster::lines{"3"});
-  const std::vector<links::loss> gap{{"t", 0, false, 0, 3, "this cluster has lost them"}};
-  CAF_CHECK(command::add_failback_gaps(admin, kept).value().losses == gap);
-  const links::loss_plan copied_again{.topics = {"t"}, .copied_again = {"t"}};
-  CAF_CHECK(command::add_failback_gaps(admin, copied_again).value() == copied_again);
+  const std::vector<mirror::loss> gap{{"t", 0, false, 0, 3, "this cluster has lost them"}};
+  CAF_CHECK(operations::add_failback_gaps(admin, kept).value().losses == gap);
+  const mirror::loss_plan copied_again{.topics = {"t"}, .copied_again = {"t"}};
+  CAF_CHECK(operations::add_failback_gaps(admin, copied_again).value() == copied_again);
 
   cluster.store_faults().is_down = true;
   cluster.restart(1);
-  CAF_CHECK(command::add_failback_gaps(admin, kept).value().warnings.at(0).starts_with("t could not be checked"));
+  CAF_CHECK(operations::add_failback_gaps(admin, kept).value().warnings.at(0).starts_with("t could not be checked"));
 }

@@ -28,7 +28,7 @@ struct refilled_cluster : whole_nodes {
 
   result<leader_epoch> refill(int broker = 1) {
     auto client = admin();
-    return command::begin_refill(client, {"t", partition_id{0}, broker});
+    return operations::begin_refill(client, {"t", partition_id{0}, broker});
   }
 
   std::uint64_t set_aside_bytes() {
@@ -92,9 +92,9 @@ CAF_TEST(a nearly full disk deletes the old log only while another replica leads
 CAF_TEST(the source of a copy is read whether it leads or follows) {
   auto client = admin();
   for (int broker : {1, 2}) {
-    const command::refill_target target{"t", partition_id{0}, broker};
-    CAF_CHECK(command::read_refill_source(client, target, command::check_refill(client, target).value(),
-                                          [](offset) { return true; }));
+    const operations::refill_target target{"t", partition_id{0}, broker};
+    CAF_CHECK(operations::read_refill_source(client, target, operations::check_refill(client, target).value(),
+                                             [](offset) { return true; }));
   }
 }
 

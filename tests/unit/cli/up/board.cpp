@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 using namespace troupe::command;
+using namespace troupe::operations;
 
 namespace {
 

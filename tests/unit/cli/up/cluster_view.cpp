@@ -8,6 +8,7 @@
 
 using namespace troupe;
 using namespace troupe::command;
+using namespace troupe::operations;
 
 namespace {
 

@@ -25,15 +25,15 @@ struct linked_brokers {
     mirror.partitions.at(1) = {2, static_cast<std::int8_t>(fault), from, until};
   }
 
-  links::link_status status() const {
+  mirror::link_status status() const {
     auto described = link;
     described.sync = round;
-    return links::status_of({{described}, {mirror}}, described);
+    return mirror::status_of({{described}, {mirror}}, described);
   }
 
-  static std::string obstacles(const links::link_status& first, const links::link_status& second) {
+  static std::string obstacles(const mirror::link_status& first, const mirror::link_status& second) {
     std::string text;
-    for (const auto& one : links::promotion_obstacles(first, second))
+    for (const auto& one : mirror::promotion_obstacles(first, second))
       text += one.text();
     return text;
   }
@@ -52,7 +52,7 @@ CAF_TEST(reports count only from the broker that has the role in the newest meta
   stale.topics[0].partitions[0].report = {.high_watermark = 7};
   stale.topics[0].partitions[1] = {.leader_id = 1, .report = wire::mirror_report{.high_watermark = 3}};
   current.metadata_version = 5;
-  auto all = links::merge({{1, stale}, {2, current}});
+  auto all = mirror::merge({{1, stale}, {2, current}});
   CAF_CHECK(all.links.at(0).sync == round);
   CAF_CHECK(all.topics.at(0).partitions.at(0).report == stale.topics[0].partitions[0].report);
   CAF_CHECK(!all.topics.at(0).partitions.at(1).report);
@@ -73,14 +73,14 @@ CAF_TEST(a failover keeps what the leader has appended) {
   round = {};
   mirror.partitions[0].report = {.log_end = 20, .high_watermark = 10, .source_end = 20};
   mirror.partitions[1].report = {.log_end = 20, .high_watermark = 10, .source_end = 25, .offsets_per_second = 5};
-  const std::vector<links::loss> lost{{"orders", 1, false, 20, 25, "not copied yet"}};
-  CAF_CHECK(links::plan_failover(status()).losses == lost);
+  const std::vector<mirror::loss> lost{{"orders", 1, false, 20, 25, "not copied yet"}};
+  CAF_CHECK(mirror::plan_failover(status()).losses == lost);
   CAF_CHECK(!status().progress.seconds_left);
 }
 
 CAF_TEST(a failover loses a topic that has no mirror yet) {
   round.topics.push_back({"refunds", "cannot read the topic's configs"});
-  auto plan = links::plan_failover(status());
+  auto plan = mirror::plan_failover(status());
   CAF_REQUIRE_EQUAL(plan.losses.size(), 1u);
   CAF_CHECK_EQUAL(plan.losses[0].topic, "refunds");
   CAF_CHECK(plan.topics == std::vector<std::string>{"orders"});
@@ -127,13 +127,13 @@ CAF_TEST(a paused mirror that is longer than its source has failed) {
 
 CAF_TEST(a repair names what it deletes besides the tail) {
   fail_with(mirror_fault::records_lost, 10, 20);
-  CAF_CHECK(links::plan_repair(status()).losses.at(1)
-            == (links::loss{"orders", 1, true, 0, 10, "the source has deleted them"}));
+  CAF_CHECK(mirror::plan_repair(status()).losses.at(1)
+            == (mirror::loss{"orders", 1, true, 0, 10, "the source has deleted them"}));
   link.settings.keeps_deleted = true;
-  CAF_CHECK_EQUAL(links::plan_repair(status()).losses.size(), 1u);
+  CAF_CHECK_EQUAL(mirror::plan_repair(status()).losses.size(), 1u);
   mirror.can_truncate = false;
   fail_with(mirror_fault::diverged, 6);
-  auto plan = links::plan_repair(status());
+  auto plan = mirror::plan_repair(status());
   CAF_CHECK(plan.warnings.at(0).starts_with("orders loses the records that --keep-deleted has kept"));
   CAF_CHECK(plan.offset_changes.at(0).limits == (std::vector<std::int64_t>{INT64_MAX, 6}));
 }
@@ -142,10 +142,10 @@ CAF_TEST(a group cannot move while it runs at the source or lags) {
   round.groups = {{.name = "idle", .is_synced = true},
                   {.name = "running", .is_active_at_source = true, .is_synced = true},
                   {.name = "behind", .lag = 5}};
-  CAF_CHECK(!links::group_obstacle(status(), "idle"));
+  CAF_CHECK(!mirror::group_obstacle(status(), "idle"));
   for (const auto* group : {"running", "behind"})
-    CAF_CHECK(!links::group_obstacle(status(), group).value_or(links::problem{.has_failed = true}).has_failed);
-  CAF_CHECK(links::group_obstacle(status(), "unknown").value_or(links::problem{}).has_failed);
+    CAF_CHECK(!mirror::group_obstacle(status(), group).value_or(mirror::problem{.has_failed = true}).has_failed);
+  CAF_CHECK(mirror::group_obstacle(status(), "unknown").value_or(mirror::problem{}).has_failed);
 }
 
 CAF_TEST(a group that went back to the source cannot move on its old offsets) {
@@ -153,16 +153,16 @@ CAF_TEST(a group that went back to the source cannot move on its old offsets) {
                   {.name = "running", .has_moved = true, .is_active_at_source = true},
                   {.name = "behind", .has_moved = true, .lag = 5}};
   auto obstacle = [this](const char* group) {
-    return links::group_obstacle(status(), group).value_or(links::problem{});
+    return mirror::group_obstacle(status(), group).value_or(mirror::problem{});
   };
-  CAF_CHECK(!links::group_obstacle(status(), "ahead"));
+  CAF_CHECK(!mirror::group_obstacle(status(), "ahead"));
   CAF_CHECK_EQUAL(obstacle("running").advice, "stop them");
   CAF_CHECK(obstacle("behind").has_failed && obstacle("behind").advice.find("group delete") != std::string::npos);
 }
 
 CAF_TEST(every group can move once all topics are promoted) {
   mirror.state = static_cast<std::int8_t>(metadata::mirror_state::promoted);
-  CAF_CHECK(!links::group_obstacle(status(), "billing"));
+  CAF_CHECK(!mirror::group_obstacle(status(), "billing"));
 }
 
 CAF_TEST(a link without topics is not promoted) {
@@ -189,34 +189,34 @@ CAF_TEST(the advice for a failed mirror fails over only that topic) {
 CAF_TEST(a stalled link names a full disk and not an old round) {
   round.topics[0] = {"orders", troupe::mirror::being_created_text};
   link.sync = round;
-  auto problems = links::status_of({{link}, {mirror}, {}, {"broker 1 is sick"}}, link).problems;
+  auto problems = mirror::status_of({{link}, {mirror}, {}, {"broker 1 is sick"}}, link).problems;
   CAF_REQUIRE_EQUAL(problems.size(), 1u);
   CAF_CHECK_EQUAL(problems[0].text(), "broker 1 is sick; see `troupe status`");
 }
 
 CAF_TEST(a repair truncates where it can and otherwise copies again) {
-  CAF_CHECK(links::plan_repair(status()) == links::loss_plan{});
+  CAF_CHECK(mirror::plan_repair(status()) == mirror::loss_plan{});
   fail_with(mirror_fault::diverged, 6);
-  auto plan = links::plan_repair(status());
+  auto plan = mirror::plan_repair(status());
   CAF_REQUIRE_EQUAL(plan.losses.size(), 1u);
   CAF_CHECK(plan.losses[0].is_discarded && plan.losses[0].from == 6 && plan.losses[0].until == 10);
   CAF_CHECK(plan.copied_again.empty() && status().has_failed());
   fail_with(mirror_fault::diverged, -1);
-  CAF_CHECK_EQUAL(links::plan_repair(status()).copied_again.size(), 1u);
+  CAF_CHECK_EQUAL(mirror::plan_repair(status()).copied_again.size(), 1u);
   mirror.can_truncate = false;
   fail_with(mirror_fault::source_behind, 6);
-  CAF_CHECK_EQUAL(links::plan_repair(status()).copied_again.size(), 1u);
+  CAF_CHECK_EQUAL(mirror::plan_repair(status()).copied_again.size(), 1u);
   fail_with(mirror_fault::records_lost, 10, 20);
-  plan = links::plan_repair(status());
+  plan = mirror::plan_repair(status());
   CAF_CHECK(plan.copied_again.empty() && !plan.losses.at(0).is_discarded && plan.losses.at(0).until == 20);
 }
 
 CAF_TEST(an offer to fail back is gone once the topic is a mirror) {
   round.topics[0].has_failed = true;
   round.topics[0].restart = {mirror.topic_id, mirror.source_topic_id, 2, {4, 4}, {4, 4}};
-  CAF_CHECK(!status().has_failed() && links::plan_failback(status()).topics.empty());
+  CAF_CHECK(!status().has_failed() && mirror::plan_failback(status()).topics.empty());
   mirror.link.clear();
-  CAF_CHECK_EQUAL(links::plan_failback(status()).losses.at(1).from, 4);
+  CAF_CHECK_EQUAL(mirror::plan_failback(status()).losses.at(1).from, 4);
 }
 
 CAF_TEST(a promoted link has not failed when its source is shut down) {
@@ -248,7 +248,7 @@ CAF_TEST(the lag behind a source that cannot be read is unknown) {
   CAF_CHECK(is_unknown());
   mirror.partitions[1].report->problem.clear();
   round = {.age_ms = 1'000, .groups = {{.name = "idle", .is_synced = true, .stale_ms = 41'000}}};
-  CAF_CHECK(is_unknown() && !status().topics.at(0).progress.lag && links::plan_failover(status()).losses.empty());
+  CAF_CHECK(is_unknown() && !status().topics.at(0).progress.lag && mirror::plan_failover(status()).losses.empty());
   CAF_CHECK(!status().groups.at(0).can_move() && status().notes.at(0).ends_with("from 42 s ago"));
   mirror.link.clear();
   CAF_CHECK(is_unknown());
