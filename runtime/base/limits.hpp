@@ -28,8 +28,6 @@ constexpr std::size_t decompressed_large_batch_max_bytes = 128 * mib;
 constexpr std::size_t batch_max_bytes = 8 * mib - 64 * kib;
 /// What one request may decompress to, all its batches together.
 constexpr std::size_t decompressed_request_max_bytes = 256 * mib;
-/// What one batch may decompress to at the initial metadata.version.
-constexpr std::size_t decompressed_batch_max_bytes = 64 * mib;
 /// The header of a record batch v2.
 constexpr std::size_t batch_header_size_bytes = 61;
 /// The batches that are remembered for each idempotent producer and partition. Kafka's five do for Kafka's clients;
@@ -67,7 +65,6 @@ static_assert(journal_group_max_bytes % block_size_bytes == 0);
 static_assert(journal_file_size_bytes % block_size_bytes == 0);
 static_assert(journal_group_max_bytes * 4 <= journal_file_size_bytes, "a file holds several groups");
 static_assert(batch_max_bytes + block_size_bytes <= journal_group_max_bytes, "a batch fits into one group");
-static_assert(decompressed_batch_max_bytes <= decompressed_large_batch_max_bytes);
 static_assert(decompressed_large_batch_max_bytes <= decompressed_request_max_bytes);
 static_assert(frame_max_bytes <= large_batch_max_bytes && large_batch_max_bytes < response_max_bytes);
 static_assert(batch_max_bytes < frame_max_bytes, "a batch fits into a frame");

@@ -211,7 +211,7 @@ void compression(place& where) {
 }
 
 void large_records(place& where) {
-  const std::string value(limits::decompressed_batch_max_bytes + 1, 'x'); // also beyond every default buffer size
+  const std::string value(64 * limits::mib + 1, 'x'); // also beyond every default buffer size
   for (auto type : {record::compression::none, record::compression::lz4}) {
     session s{where,
               "large-" + std::string{record::name(type)},

@@ -134,7 +134,7 @@ CAF_TEST(large batches are taken if the topic allows them) {
   start();
   std::vector large{batch({.value_bytes = limits::batch_max_bytes}),
                     batch({.codec = compression::zstd, .value_bytes = limits::batch_max_bytes}),
-                    batch({.codec = compression::zstd, .value_bytes = limits::decompressed_batch_max_bytes})};
+                    batch({.codec = compression::zstd, .value_bytes = 64 * limits::mib})};
   for (auto& data : large)
     append(data);
   CAF_CHECK(box.appended.empty()); // no refusal

@@ -163,7 +163,7 @@ CAF_TEST(many batches of one request share its budget) {
   auto batch = batch_around(packed(compression::zstd, section), 1, compression::zstd);
   validation_rules rules;
   rules.now = timestamp_ms{now_ms};
-  decompression_budget budget{10 * limits::mib, limits::decompressed_batch_max_bytes};
+  decompression_budget budget{10 * limits::mib, 64 * limits::mib};
   for (int i = 0; i < 10; ++i)
     CAF_CHECK_EQUAL(code_of(validate_batch(batch, rules, budget)), "none");
   CAF_CHECK_EQUAL(code_of(validate_batch(batch, rules, budget)), "too_large");
