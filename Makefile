@@ -70,7 +70,7 @@ test-rest: ## build everything and run the tests that `make test` leaves out, ex
 	@$(call programs,all)
 	@ctest --preset release -j $(TEST_JOBS) -LE '^(quick|slow)$$' $(if $(EXCEPT),-E '$(EXCEPT)')
 
-test-slow: ## run the slowest tests: the installed package, the older releases' programs and long seeded runs
+test-slow: ## run the slowest tests: the installed package, the previous release's examples, every migration and long seeded runs
 	@$(install) test-slow hosts
 	@$(call programs,all)
 	@ctest --preset release -j $(TEST_JOBS) -L '^slow$$'
@@ -79,7 +79,7 @@ test-all: test ## run test, test-rest and test-slow
 	@$(MAKE) test-rest
 	@$(MAKE) test-slow
 
-test-previous: ## run the previous release's system tests and guides against this build; CASES=regex for some
+test-previous: ## run the previous release's guides and tutorial against this build; CASES=regex for some
 	@$(install) test hosts
 	@$(call programs,all)
 	@PYTHONPATH=tests/support python3 -B tests/system/release/previous_tests.py $(TEST_JOBS) '$(CASES)'
@@ -210,9 +210,9 @@ failover: build ## test a cluster under crashes, pauses, power failures and netw
 	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
-upgrade: build ## test a rolling upgrade from each release, back and forward again, under load; CASES=0.2.0 for one
+upgrade: build ## test a rolling upgrade from the previous release, back and forward again, under load; CASES=15 for one metadata.version
 	@$(install) upgrade
-	@$(call programs,faults-writer faults-verifier example-count_orders example-event_sourcing)
+	@$(call programs,faults-writer faults-verifier example-event_sourcing)
 	@tests/system/upgrade/run.sh $(CASES)
 
 # A sample of fewer seeds need not reach every pair of features.

@@ -1,6 +1,6 @@
 """A cluster of a program that is built on troupe::application, driven through that program's own commands.
 
-The examples/check.py of each release, in tests/system/release/data, uses this class: keep its methods as they are.
+The examples/check.py of the previous release, in tests/system/release/data, uses this class: keep its methods as they are.
 """
 
 import cluster

@@ -4,20 +4,34 @@ versions share."""
 import collections
 import contextlib
 import pathlib
+import re
 import tarfile
 
 import cluster
+import flexible_wire
 import node
 import process
 import wire
 from commands import run
-from report import check_equal
+from report import check_equal, expect
 from schema_registry import Registry
 
 DATA = node.ROOT / "tests/system/release/data"
-RELEASES = ("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0")
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH = RELEASES
+EXCEPTIONS = DATA.with_name("previous_exceptions.toml")
+RELEASES = ("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0")
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = RELEASES
+PREVIOUS = RELEASES[-1]
+# The metadata.version of each release's data.
+LEVELS = dict(zip(RELEASES, (7, 8, 9, 10, 11, 12, 13, 14, 15), strict=True))
+LOWEST_SERVED_LEVEL, NEWEST_LEVEL = 14, 15
+WAITING_LINE, RAISED_LINE = "waiting for metadata.version to be raised", "metadata.version was raised from"
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
+# Data that 0.9.0 has opened, written to and stopped, but never finalized: its name -> (the first release, its fixture).
+UNFINALIZED_FIXTURES = {
+    "single-from-0.1.0": (FIRST, "single-killed"),
+    "cluster-from-0.3.0": (THIRD, "cluster-killed"),
+    "single-from-0.4.0": (FOURTH, "single-stopped"),
+}
 # Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
 SETTINGS = {
     "log_retention_ms": -1,
@@ -38,9 +52,14 @@ COUNTERS = {
 COUNTERS |= {release: COUNTERS[THIRD] for release in RELEASES if release > THIRD}
 
 
+def last_writer(name, release):
+    """The release that has recorded the fixture whose data `release` has created."""
+    return NINTH if name in UNFINALIZED_FIXTURES else release
+
+
 def unpack(name, release=FIRST):
     folder = pathlib.Path(process.workdir(name))
-    with tarfile.open(DATA / release / f"{name}.tar.xz") as archive:
+    with tarfile.open(DATA / last_writer(name, release) / f"{name}.tar.xz") as archive:
         archive.extractall(folder)
     return folder
 
@@ -126,6 +145,36 @@ def force_snapshot(broker, topic):
                 "error of a config change",
             )
     raise AssertionError("no metadata snapshot after 5000 changes")
+
+
+def stored_level(one):
+    """The metadata.version in the node's data directory. The first release wrote none."""
+    found = re.search(r"^format 2 metadata\.version=(\d+)$", (one.data / "meta").read_text(), re.M)
+    return int(found[1]) if found else LEVELS[FIRST]
+
+
+def feature_levels(broker):
+    """The finalized level of each feature. All nodes must be running."""
+    (plan,) = nodes_of(broker)[0].command("cluster", "upgrade", "--dry-run")
+    return {feature["name"]: feature["from"] for feature in plan["features"]}
+
+
+def raise_features(broker, levels):
+    """Unlike `troupe cluster upgrade`, this can stop below the newest levels."""
+    update_features = 57
+    request = {"timeout_ms": "i", "updates": [{"feature": str, "level": "h", "type": "b"}], "validate_only": "b"}
+    updates = [{"feature": feature, "level": level, "type": 1} for feature, level in levels.items()]
+    with nodes_of(broker)[0].connect(60) as c:
+        reader = c.call(update_features, 2, flexible_wire.request(request, {"timeout_ms": 50_000, "updates": updates}))
+        response = flexible_wire.response({"error": "h", "message": str}, reader)
+    check_equal(response["error"], 0, f"error of UpdateFeatures ({response['message']})")
+
+
+def check_level(broker, release):
+    """The release's data is served at the lowest level, or at its own if that is higher."""
+    level = max(LOWEST_SERVED_LEVEL, LEVELS[release])
+    for one in nodes_of(broker):
+        expect(lambda one=one: stored_level(one), level, f"metadata.version in {one.data}")
 
 
 def verify_files(one):

@@ -78,7 +78,7 @@ def check_restored(broker, counter, expected):
     first = released.nodes_of(broker)[0]
     check_equal(security(first), expected["security"], "users, ACLs and quotas")
     check_equal(take_jobs(first, 3), ["3", "4", "5"], "unfinished jobs")
-    count_orders(first, counter, 1)
+    count_orders(first, counter, expected.get("rounds of orders", 1))
     writer = transaction_wire.Producer(broker, "ledger")
     check(
         list(writer.identity) > expected["transactional producer"],
@@ -90,6 +90,13 @@ def check_restored(broker, counter, expected):
         [value for _, value in committed(first, "ledger")], ["committed", "committed too", "new"], "committed records"
     )
     check_equal(len(values(first, "ledger")), 5, "all records")
+
+
+def check_continues(one, counter, expected):
+    """After check_restored(): the actor has kept its state again, and no finished job comes back."""
+    count_orders(one, counter, expected.get("rounds of orders", 1) + 1)
+    one.produce("jobs", ["last"])
+    check_equal(take_jobs(one, 1), ["last"], "the next job")
 
 
 def check_login(one):

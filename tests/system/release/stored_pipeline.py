@@ -104,6 +104,7 @@ def check_restored(release):
     folder = released.unpack(FIXTURE, release)
     keys = json.loads((folder / "expected.json").read_text())
     with pipeline_node(folder, is_recording=False) as (broker, _):
+        released.check_level(broker, release)
         expect(lambda: committed(broker, "receipts"), sorted(keys.values()), "responses to the first keys")
         broker.run("plan", folder / "app.toml", "--check")
         append_lines(broker, 1)

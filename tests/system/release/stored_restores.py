@@ -8,6 +8,7 @@
 | imported | The topic `shipments` of another cluster, whose folder is in the same store |
 
 Each topic has had records of its own added since, and none is on the node's disk any more. expected.json has them all.
+The topics of 0.8.0 borrow their sources' objects. Those of later releases have finished their copies.
 """
 
 import json
@@ -85,7 +86,7 @@ def restore(broker, url, source, name, *flags):
     await_restorable(broker, name)
 
 
-def populate():
+def populate(release):
     """Returns a folder, and what to pack of it."""
     folder = pathlib.Path(process.workdir(FIXTURE))
     with store_node(folder, "other-data") as other:
@@ -105,6 +106,8 @@ def populate():
         expected = {topic: records(broker, topic) for topic in TOPICS}
         check_equal([len(expected[topic]) for topic in TOPICS], [60, 60, 80, 60, 60], "numbers of records")
         (folder / "expected.json").write_text(json.dumps(expected))
+        if release != released.EIGHTH:
+            await_borrowers(broker, [])
         check_equal(broker.stop(), 0, "exit code")
     check(not stored_state.in_segments(broker, b"first of"), "the restored records must be in the store alone")
     return folder, [folder / "expected.json", folder / "store", broker.data]
@@ -125,14 +128,18 @@ def await_borrowers(broker, topics):
 def check_restored(release):
     folder = released.unpack(FIXTURE, release)
     expected = json.loads((folder / "expected.json").read_text())
+    borrowers, foreign = (TOPICS[1:], ["imported"]) if release == released.EIGHTH else ([], [])
     with store_node(folder) as broker:
+        released.check_level(broker, release)
         broker.await_settled()
         check_records(broker, expected, "before finalizing")
-        await_borrowers(broker, TOPICS[1:])
-        check_equal(len(broker.command("cluster", "upgrade")[0]["notes"]), 4, "the notes on restored topics")
+        await_borrowers(broker, borrowers)
+        notes = broker.command("cluster", "upgrade")[0].get("notes", [])
+        check_equal(len(notes), len(borrowers), "the notes on restored topics")
         check_records(broker, expected, "after finalizing")
-        await_borrowers(broker, ["imported"])
-        check_contains(broker.run("status").text, "troupe tier copy --topic imported")
+        await_borrowers(broker, foreign)
+        if foreign:
+            check_contains(broker.run("status").text, "troupe tier copy --topic imported")
         for topic in TOPICS:
             append(broker, topic, "after the upgrade")
             before, expected[topic] = expected[topic], records(broker, topic)
@@ -144,9 +151,10 @@ def check_restored(release):
         check_equal(broker.stop(), 0, "exit code")
         broker.start().await_settled()  # which empties the cache of downloads
         check_records(broker, expected, "after their sources were deleted")
-        await_borrowers(broker, ["imported"])
-        broker.run("tier", "copy", "--yes")
-        await_borrowers(broker, [])
+        await_borrowers(broker, foreign)
+        if foreign:
+            broker.run("tier", "copy", "--yes")
+            await_borrowers(broker, [])
         needed = {broker.command("topic", "describe", topic)[0]["id"] for topic in expected}
         check_equal(broker.stop(), 0, "exit code")
         for path in list((folder / "store").glob("*/*/*/*.data")):

@@ -73,6 +73,7 @@ def populate():
 
 def check_restored(release):
     with script_node(released.unpack(FIXTURE, release)) as broker:
+        released.check_level(broker, release)
         check_equal(broker.values("last"), ["the last record"], "the record in the journal")
         broker.run("plan", broker.folder / "app.toml", "--check")
         expect(lambda: committed(broker, "reminders"), [f"{user} has 100" for user in USERS], "the timers")

@@ -11,6 +11,7 @@ from report import check, check_equal
 from schema_registry import avro_record
 
 PROTOBUF = 'syntax = "proto3";\nmessage Click { string page = 1; }\n'
+ARCHIVED = ["archived first", "archived second"]
 
 
 def archive(broker, value):
@@ -40,7 +41,7 @@ def populate(broker):
     broker.create_topic("clicks", configs={"write.caching": "true", "flush.ms": 100})
     first.produce("clicks", ["home", "cart"])
     broker.create_topic("archive", configs={"remote.storage.enable": "true", "local.retention.ms": 1})
-    for value in ("archived first", "archived second"):
+    for value in ARCHIVED:
         archive(broker, value)
     for fields in (["a"], ["a", "b?"]):
         first.registry.register("orders-value", avro_record(*fields))
@@ -75,14 +76,10 @@ def check_schemas(one, expected):
     )
 
 
-def check_store(broker):
+def check_store(broker, archived):
     first = released.nodes_of(broker)[0]
     first.command("restore", "--from", released.store_url(broker), "--topic", "archive", "--as", "copy", "--yes")
-    check_equal(
-        first.values("copy"),
-        ["archived first", "archived second"],
-        "records that are restored from the release's objects",
-    )
+    check_equal(first.values("copy"), archived, "records that are restored from the release's objects")
     archive(broker, "archived third")
     run(first.binary, "tier", "verify", "--from", released.store_url(broker), "--topic", "archive", "--full")
 
@@ -102,5 +99,5 @@ def check_restored(broker, expected):
     first.produce("clicks", ["pay"])
     check_equal(first.values("clicks"), ["home", "cart", "pay"], "records of the cached topic")
     check_schemas(first, expected["schemas"])
-    check_store(broker)
+    check_store(broker, expected.get("archived", ARCHIVED))
     check_link(broker)

@@ -15,6 +15,15 @@ def idempotent_batch(producer, sequence):
     return wire.batch([b"number %d" % sequence], producer=(*producer, sequence))
 
 
+def write_idempotent(broker, producer, sequences):
+    """Each batch must get the offset of its sequence, also if it is stored already."""
+    with broker.connect_leader("idempotent") as c:
+        c.await_leadership("idempotent", 0)
+        for sequence in sequences:
+            outcome = c.produce("idempotent", 0, idempotent_batch(producer, sequence))
+            check_equal(outcome, (0, sequence), "error and offset")
+
+
 def in_segments(one, text):
     return any(text in file.read_bytes() for file in one.folder.glob("data*/topics/*/*/*.log"))
 
@@ -119,3 +128,9 @@ def observe(one):
         "at_offset"
     ]
     return state
+
+
+def check_state(one, expected):
+    found = observe(one)
+    for name in sorted({*found, *expected}):
+        check_equal(found.get(name), expected.get(name), name)

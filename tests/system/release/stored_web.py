@@ -84,6 +84,7 @@ def populate():
 def check_restored(release):
     broker, web = web_node(released.unpack(FIXTURE, release))
     with broker:
+        released.check_level(broker, release)
         broker.run("plan", broker.folder / "app.toml", "--check")
         expect(lambda: waiting_jobs(broker), 2, "the jobs that wait")
         with web.await_ready().follow("/topics/receipts", (broker.folder / "last-event-id").read_text()) as stream:

@@ -118,7 +118,8 @@ def check_restored(release):
     folder = released.unpack(FIXTURE, release)
     expected = json.loads((folder / "expected.json").read_text())
     with ticket_node(folder, responds=True) as (broker, _):
-        write_in_turn(broker.start(), expected["producers"], range(6))
+        released.check_level(broker.start(), release)
+        write_in_turn(broker, expected["producers"], range(6))
         paid = sorted(f"paid: {key}" for key in expected["keys"].values())
         expect(lambda: sorted(broker.values("outcomes", "--isolation", "read_committed")), paid, "results of the calls")
         broker.command("cluster", "upgrade")

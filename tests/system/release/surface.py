@@ -1,9 +1,9 @@
-"""What scripts and programs can rely on, as lines of text. data/RELEASE/PART.txt holds a release's; none may
-disappear."""
+"""What scripts and programs can observe, as lines of text. data/RELEASE/PART.txt holds the previous release's. A line
+may disappear only if that release's user docs do not show it, and previous_exceptions.toml must then list it."""
 
-import functools
 import json
 import re
+import tomllib
 
 import admin_http
 import cluster
@@ -29,7 +29,6 @@ ROUTES = (
     "/v1/topics?limit=1",
     "/v1/topics/orders",
     "/v1/topics/orders/records",
-    "/v1/topics/missing",
     "/v1/partitions",
     "/v1/partitions?limit=1",
     "/v1/replicas",
@@ -103,8 +102,8 @@ OFFLINE = (
     "node wrong.toml --check",
     "node config/topologies/single.toml --check",
 )
-# Since 0.2.0. app.toml declares APPLICATION.
-LATER_ONLINE = (
+# app.toml declares APPLICATION.
+APPLICATION_COMMANDS = (
     "plan app.toml",
     "apply app.toml",
     "actor list",
@@ -130,7 +129,7 @@ LATER_ONLINE = (
     "cluster upgrade --dry-run",
     "cluster elect-leaders",
 )
-LATER_ROUTES = (
+CONSOLE_ROUTES = (
     "/v2/session",
     "/v2/cluster",
     "/v2/topology",
@@ -146,8 +145,8 @@ LATER_ROUTES = (
     "/v2/actor?name=mirror",
     "/v2/transactions",
 )
-# Since 0.3.0. STORE is the object store's URL, and SOURCE a node with the topic "shipments".
-THIRD_ONLINE = (
+# STORE is the object store's URL, and SOURCE a node with the topic "shipments".
+SERVICE_COMMANDS = (
     "topic create archive -o remote.storage.enable=true -o write.caching=true",
     "produce archive",
     "tier status",
@@ -188,7 +187,7 @@ THIRD_ONLINE = (
     "cluster undrain 3",
     "cluster ok-to-stop 3 --wait 30s",
 )
-THIRD_ROUTES = (
+SERVICE_ROUTES = (
     "/health/caught-up",
     "/health/ok-to-stop",
     "/v2/links",
@@ -198,15 +197,15 @@ THIRD_ROUTES = (
     "/v2/schema?id=1",
     "/v2/topic?name=archive",
 )
-# Since 0.4.0. SECOND_DISK is the first node's other data directory.
-FOURTH_ONLINE = (
+# SECOND_DISK is the first node's other data directory.
+UPKEEP_COMMANDS = (
     "produce orders --key one",
     "consume orders -o beginning -n 1",
     "topic delete orders --dry-run",
     "topic delete-records orders -p 0 --before 2 --dry-run",
     "tier repair --from STORE --dry-run",
     "tier clean --from STORE --dry-run",
-    "tier own --config cluster.toml --dry-run",
+    "tier own --config cluster.toml --topic orders --dry-run",
     "cluster drain 1 --directory SECOND_DISK",
     "cluster undrain 1 --directory SECOND_DISK",
     "actor rescale mirror --dry-run",
@@ -214,7 +213,8 @@ FOURTH_ONLINE = (
     "actor rename mirror copier",
     "debug bundle",
 )
-FOURTH_OFFLINE = (
+# These run with a folder of profiles of their own.
+SETUP_COMMANDS = (
     "help --json",
     "version --json",
     "init new --json",
@@ -229,8 +229,7 @@ FOURTH_OFFLINE = (
     "profile delete local --json",
     "profile use missing",
 )
-# Since 0.5.0.
-FIFTH_ONLINE = (
+LAST_COMMANDS = (
     "topic list ord* --long",
     "group list --long",
     "group reset-offsets audit --topic orders --to end",
@@ -246,13 +245,17 @@ FIFTH_ONLINE = (
     "actor pause copier --dry-run",
     "cluster elect-leaders --dry-run",
     "tier attach --from STORE --dry-run",
+    "quota traffic",
+    "cluster reassign --dry-run",
+    "actor reset copier --dry-run",
+    "actor wait copier",
+    "actor close-windows copier --dry-run",
+    "cluster refill orders --dry-run",
+    "tier copy --dry-run",
+    "actor delete copier --dry-run",
 )
-# Since 0.6.0.
-SIXTH_ONLINE = ("quota traffic", "cluster reassign --dry-run", "actor reset copier --dry-run")
-# Since 0.7.0.
-SEVENTH_ONLINE = ("actor wait copier", "actor close-windows copier --dry-run", "cluster refill orders --dry-run")
-# Since 0.8.0. web.toml declares WEB_APPLICATION, and each request to http_listener is (method, target, body).
-EIGHTH_ROUTES = ("/v2/entries?name=totals&key=ada", "/v2/letters?name=totals")
+# web.toml declares WEB_APPLICATION, and each request to http_listener is (method, target, body).
+ENTITY_ROUTES = ("/v2/entries?name=totals&key=ada", "/v2/letters?name=totals")
 WEB_APPLICATION = """topic = [{name = "payments"}, {name = "refused"}]
 [[actor]]
 name = "totals"
@@ -268,11 +271,12 @@ WEB_REQUESTS = (
     ("POST", "/actors/totals/ada?timeout=60s", "no JSON"),
     ("GET", "/actors/totals/ada", None),
     ("GET", "/actors/totals/missing", None),
+    ("POST", "/topics/payments?split=array&key_field=user", '[{"user": "bob", "cents": 3}]'),
     ("POST", "/topics/missing", "1"),
     ("GET", "/topics/payments?from=nowhere", None),
     ("DELETE", "/topics/payments", None),
 )
-FIFTH_ON_FILES = ("log set-aside data-2 --json", "log set-aside data-2 --free --dry-run --json")
+ON_SET_ASIDE_FILES = ("log set-aside data-2 --json", "log set-aside data-2 --free --dry-run --json")
 REGISTRY_ROUTES = (
     "/subjects",
     "/subjects/orders-value/versions",
@@ -292,15 +296,17 @@ actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copie
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
 
-def check_superset(part, lines, releases=released.RELEASES):
-    recorded = {
-        line for release in releases for line in (released.DATA / release / f"{part}.txt").read_text().splitlines()
-    }
-    missing = sorted(recorded - set(lines))
+def check_superset(part, lines):
+    recorded = (released.DATA / released.PREVIOUS / f"{part}.txt").read_text().splitlines()
+    removed = tuple(tomllib.loads(released.EXCEPTIONS.read_text())["removed"].get(part, {}))
+    gone = set(recorded) - set(lines)
+    missing = sorted(line for line in gone if not line.startswith(removed))
     check(
         recorded and not missing, f"{len(missing)} of {len(recorded)} released lines are gone:\n" + "\n".join(missing)
     )
-    return f"{len(recorded)} lines"
+    for start in removed:
+        check(any(line.startswith(start) for line in gone), f"{start!r} is listed as removed, but no such line is gone")
+    return f"{len(recorded)} lines, of which {len(gone)} are listed as removed"
 
 
 def json_keys(value, path):
@@ -336,30 +342,23 @@ def flags(*command):
         yield from flags(*command, subcommand)
 
 
-@functools.cache
-def all_flags():
-    return list(flags())
-
-
-def command_line(release):
+def command_line():
     """Commands, flags and options, and the commands that need no node."""
-    yield from all_flags()
+    yield from flags()
     for row in troupe("config", "list", "--json").rows:
         yield "option of a {of}: {name} ({unit})".format(**row)
-    folder = released.unpack("sources", release)
+    folder = released.unpack("sources", released.PREVIOUS)
     (folder / "wrong.toml").write_text("no_such_option = 1\n")
     for line in (
         *OFFLINE,
         *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml")),
     ):
         yield from outcome(line, line, folder)
-    if release >= released.FOURTH:
-        for line in FOURTH_OFFLINE:
-            yield from outcome(line, line, folder, {"XDG_CONFIG_HOME": str(folder), "TROUPE_PROFILE": ""})
-    if release >= released.FIFTH:
-        for line in FIFTH_ON_FILES:
-            yield from outcome(line, line, released.unpack("open-work", release))
-    folder = released.unpack("single-killed", release)
+    for line in SETUP_COMMANDS:
+        yield from outcome(line, line, folder, {"XDG_CONFIG_HOME": str(folder), "TROUPE_PROFILE": ""})
+    for line in ON_SET_ASIDE_FILES:
+        yield from outcome(line, line, released.unpack("open-work", released.PREVIOUS))
+    folder = released.unpack("single-killed", released.PREVIOUS)
     for line in ON_FILES:
         yield from outcome(line, line, folder)
     segment = max(folder.glob("data/topics/*/*/*.log"), key=lambda file: file.stat().st_size)
@@ -389,10 +388,10 @@ def has_caught_up(member):
 
 
 def services(brokers, commands):
-    """What 0.3.0 has added."""
+    """Tiered storage, schemas and links."""
     first = brokers.members[0]
     (brokers.folder / "order.avsc").write_text(avro_record("a"))
-    for line in THIRD_ONLINE:
+    for line in SERVICE_COMMANDS:
         yield from commands([line])
         if line.startswith("produce"):
             process.wait_until(
@@ -407,7 +406,7 @@ def services(brokers, commands):
             (topic,) = first.command("topic", "describe", "archive")
             (objects,) = brokers.folder.glob(f"store/*/{topic['id']}/0")
             (objects / f"{99:020}-0-1.data").write_text("an unreferenced object that no sweep removes")
-    yield from routes(first, THIRD_ROUTES)
+    yield from routes(first, SERVICE_ROUTES)
     for route in REGISTRY_ROUTES:
         status, answer = first.registry.call("GET", route)
         yield from (f"registry GET {route}: {status}", *json_keys(answer, f"registry GET {route}: $"))
@@ -415,7 +414,6 @@ def services(brokers, commands):
 
 
 def web_routes(member, web):
-    """What 0.8.0 has added."""
     (member.folder / "web.toml").write_text(WEB_APPLICATION)
     member.run("apply", member.folder / "web.toml", deadline_s=90)
     member.run("actor", "wait", "totals", deadline_s=90)
@@ -427,7 +425,7 @@ def web_routes(member, web):
     with web.follow("/topics/payments?from=beginning") as stream:
         yield from json_keys(stream.records(1)[0], "http_listener event: $")
     member.run("actor", "wait", "totals", deadline_s=90)
-    yield from routes(member, EIGHTH_ROUTES)
+    yield from routes(member, ENTITY_ROUTES)
 
 
 def late_metrics(brokers):
@@ -442,7 +440,7 @@ def late_metrics(brokers):
     return seen
 
 
-def running_cluster(release):
+def running_cluster():
     """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
     folder = process.workdir("surface")
     brokers = cluster.Cluster(
@@ -450,19 +448,15 @@ def running_cluster(release):
     )
     first, second, third = brokers.members
     source = released.link_source(brokers)
-    if release >= released.THIRD:
-        released.add_third_options(brokers)
+    released.add_third_options(brokers)
     web = web_client.Web(brokers.fresh_port())
-    if release >= released.EIGHTH:
-        first.lines.append(f'http_listener = "127.0.0.1:{web.port}"')
-        brokers.write()
+    first.lines.append(f'http_listener = "127.0.0.1:{web.port}"')
+    brokers.write()
 
     def commands(lines, state="", flag=" --json"):
         for line in lines:
             words = line.replace("ADMIN", first.admin).replace("SOURCE", source.address)
             words = words.replace("SECOND_DISK", f"{first.data}-2")
-            if line.startswith("tier own"):  # the releases recorded a refusal, and a finished copy no longer gets one
-                words += " --topic orders"
             if "STORE" in line:
                 words = words.replace("STORE", released.store_url(brokers))
             yield from outcome(line + state, words + flag, folder, {"TROUPE_SERVER": first.address})
@@ -480,28 +474,20 @@ def running_cluster(release):
         process.wait_until(lambda: b"value" in log.read_bytes(), 30, "the group member's first record")
         brokers.await_settled()
         yield from commands(STATUS)
-        if release != released.FIRST:
-            (brokers.folder / "app.toml").write_text(APPLICATION)
-            for line in LATER_ONLINE:
-                yield from commands([line])
-                if line.startswith(("apply", "actor resume", "actor restart")):
-                    process.wait_until(lambda: has_caught_up(first), 60, "the actor to catch up", step_s=0.2)
-            brokers.await_settled()
-            yield from routes(first, LATER_ROUTES)
-        if release >= released.THIRD:
-            with source:
-                source.command("produce", source.create_topic("shipments"), input=b"one\n")
-                yield from services(brokers, commands)
-            yield from late_metrics(brokers)
-        if release >= released.FOURTH:
-            yield from commands(FOURTH_ONLINE)
-            brokers.await_settled()
-        if release >= released.FIFTH:
-            yield from commands(FIFTH_ONLINE)
-        if release >= released.SIXTH:
-            yield from commands(SIXTH_ONLINE)
-        if release >= released.SEVENTH:
-            yield from commands(SEVENTH_ONLINE)
+        (brokers.folder / "app.toml").write_text(APPLICATION)
+        for line in APPLICATION_COMMANDS:
+            yield from commands([line])
+            if line.startswith(("apply", "actor resume", "actor restart")):
+                process.wait_until(lambda: has_caught_up(first), 60, "the actor to catch up", step_s=0.2)
+        brokers.await_settled()
+        yield from routes(first, CONSOLE_ROUTES)
+        with source:
+            source.command("produce", source.create_topic("shipments"), input=b"one\n")
+            yield from services(brokers, commands)
+        yield from late_metrics(brokers)
+        yield from commands(UPKEEP_COMMANDS)
+        brokers.await_settled()
+        yield from commands(LAST_COMMANDS)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:
@@ -509,22 +495,12 @@ def running_cluster(release):
         third.kill()
         brokers.await_membership()
         yield from commands(STATUS[:2], " (one node down)")
-        if release >= released.SIXTH:  # the node checks the cluster only from time to time
-            listed = "GET /health: $.problems[] string"
-            process.wait_until(lambda: listed in set(routes(first, ["/health"])), 90, "the problem", step_s=0.5)
+        listed = "GET /health: $.problems[] string"  # the node checks the cluster only from time to time
+        process.wait_until(lambda: listed in set(routes(first, ["/health"])), 90, "the problem", step_s=0.5)
         for member in (first, second):
             yield from routes(member)
-        if release >= released.EIGHTH:  # last, because its dead letter is a warning in every later status
-            yield from web_routes(first, web)
+        yield from web_routes(first, web)  # last, because its dead letter is a warning in every later status
     yield from commands(["topic list"], " (stopped)")
     yield from json_keys(
         json.loads(next(row for row in first.log_text().splitlines() if row.startswith("{"))), "log line: $"
     )
-
-
-def package(prefix):
-    """Installed files and CMake targets."""
-    for pattern in ("bin/*", "include/**/*.hpp", "share/troupe/topologies/*"):
-        yield from (f"file {path.relative_to(prefix)}" for path in prefix.glob(pattern))
-    exported = next(prefix.rglob("troupe-targets.cmake")).read_text()
-    yield from (f"target {name}" for name in re.findall(r"^add_library\((\S+)", exported, re.M))

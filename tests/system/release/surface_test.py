@@ -1,7 +1,6 @@
-"""Today's commands, flags, exit codes, options, JSON keys, routes, metrics and Kafka APIs include all of the
-releases'."""
+"""Today's commands, flags, exit codes, options, JSON keys, routes, metrics and Kafka APIs include those of the
+previous release."""
 
-import released
 import surface
 from report import Cases, main
 
@@ -10,14 +9,12 @@ cases = Cases("release-surface")
 
 @cases.case
 def command_line():
-    return ", ".join(
-        surface.check_superset("command_line", surface.command_line(one), [one]) for one in released.RELEASES
-    )
+    return surface.check_superset("command_line", surface.command_line())
 
 
 @cases.case
 def running_cluster():
-    return surface.check_superset("running_cluster", surface.running_cluster(released.RELEASES[-1]))
+    return surface.check_superset("running_cluster", surface.running_cluster())
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""kafka-features against a cluster at the release's metadata.version: java_features.py FOLDER_WITH_JARS BROKERS"""
+"""kafka-features against a cluster at the lowest served metadata.version: java_features.py FOLDER_WITH_JARS BROKERS"""
 
 import base64
 import random
@@ -16,18 +16,18 @@ def finalized(level):
 
 def before_the_upgrade():
     holds(
-        tool("features", "upgrade", "--feature", "metadata.version=8", "--dry-run"),
-        "metadata.version can be upgraded to 8",
+        tool("features", "upgrade", "--feature", "metadata.version=15", "--dry-run"),
+        "metadata.version can be upgraded to 15",
     )
     refused(["Could not upgrade", "999"], "features", "upgrade", "--feature", "metadata.version=999")
     refused(["Could not upgrade", "no.such.feature"], "features", "upgrade", "--feature", "no.such.feature=1")
-    finalized("3.3-IV3")
+    finalized("3.6-IV2")
 
 
 def upgrade():
-    holds(tool("features", "upgrade", "--release-version", "3.4"), "metadata.version was upgraded to 8")
-    refused(["Could not downgrade"], "features", "downgrade", "--feature", "metadata.version=7")
-    finalized("3.4-IV0")
+    holds(tool("features", "upgrade", "--release-version", "3.7-IV0"), "metadata.version was upgraded to 15")
+    refused(["Could not downgrade"], "features", "downgrade", "--feature", "metadata.version=14")
+    finalized("3.7-IV0")
 
 
 def large_record():
