@@ -12,7 +12,8 @@ case ${1:-} in
   0.6.0) commit=b6afb64b4d3626546107d6975707d2694907ec07 target=example-event_sourcing program=examples/event_sourcing ;;
   0.7.0) commit=a0b36b7c53e6738423ca2f97f6db4c4f0a562705 target=example-event_sourcing program=examples/event_sourcing ;;
   0.8.0) commit=4a59292359f94e8c3f156492b64b7c82521b4ba3 target=example-event_sourcing program=examples/event_sourcing ;;
-  *) echo "usage: $0 0.1.0|0.2.0|0.3.0|0.4.0|0.5.0|0.6.0|0.7.0|0.8.0" >&2; exit 2 ;;
+  0.9.0) commit=bd453b937e8f32ca7866e6fbd657f96a96d43132 target=example-event_sourcing program=examples/event_sourcing ;;
+  *) echo "usage: $0 0.1.0|0.2.0|0.3.0|0.4.0|0.5.0|0.6.0|0.7.0|0.8.0|0.9.0" >&2; exit 2 ;;
 esac
 source=build/released/$1
 if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then

@@ -1,4 +1,4 @@
-"""The workload of an upgrade from 0.2.0 or later: also transactions, an actor with state, a queue and users."""
+"""A workload that also has transactions, an actor with state, a queue and users."""
 
 import collections
 
@@ -47,7 +47,7 @@ class OrderWriter(Client):
 
 
 class FeatureWorkload(Workload):
-    counter = released.COUNTERS[released.SECOND]
+    counter = released.COUNTERS[released.PREVIOUS]
 
     def __init__(self, brokers):
         super().__init__(brokers)

@@ -1,7 +1,8 @@
-"""A rolling upgrade of three nodes under load: forward, back, forward, then finalized. run.sh starts it with a release
-and its program."""
+"""A rolling upgrade of three nodes under load: forward, back, forward, then finalized. run.sh starts it with the
+previous release's program, and the metadata.version at which that runs."""
 
 import hashlib
+import json
 import random
 import sys
 import time
@@ -11,29 +12,25 @@ import load
 import process
 import released
 import sandbox
+import stored_state
 import wire
-from confluent_kafka import KafkaError, KafkaException, Producer
-from feature_workload import FeatureWorkload
-from report import check, check_equal
+from confluent_kafka import Producer
+from report import check, check_equal, expect
 from service_workload import ServiceWorkload
 from workload import Workload, client_settings, read_all, send
 
-RELEASE, OLD = sys.argv[1:]
-NEW = released.program(RELEASE)
-IS_FIRST = RELEASE == released.FIRST
+OLD, START_LEVEL = sys.argv[1], int(sys.argv[2])
+NEW = released.program(released.PREVIOUS)
 VERSION = {OLD: "old", NEW: "new"}
-RELEASED_LEVEL, WORKLOAD = {
-    released.FIRST: (7, Workload),
-    released.SECOND: (8, FeatureWorkload),
-    released.THIRD: (9, ServiceWorkload),
-    released.FOURTH: (10, ServiceWorkload),
-    released.FIFTH: (11, ServiceWorkload),
-    released.SIXTH: (12, ServiceWorkload),
-    released.SEVENTH: (13, ServiceWorkload),
-    released.EIGHTH: (14, ServiceWorkload),
-}[RELEASE]
-NEWEST_LEVEL = 15  # of this version. Finalizing does not lock out a release that has it too.
-LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stores batches of up to 8 MiB
+RELEASED_LEVEL = released.LEVELS[released.PREVIOUS]
+SERVED_LEVEL = max(START_LEVEL, released.LOWEST_SERVED_LEVEL)
+# Finalizing does not lock out a release that has the newest level too.
+LOCKS_OUT_RELEASE = RELEASED_LEVEL < released.NEWEST_LEVEL
+# A cluster that starts below the release's level has the data of 0.1.0, and was last finalized at that level.
+IS_FINALIZED = START_LEVEL == RELEASED_LEVEL
+HAS_SERVICES = START_LEVEL >= released.LEVELS[released.THIRD]
+SERVICE_FEATURES = {"group.version": 1, "share.version": 1, "transaction.version": 2}
+LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stored batches of up to 8 MiB
 
 
 def file_digests(member):
@@ -47,13 +44,19 @@ def file_digests(member):
 
 class Upgrade:
     def __init__(self, brokers):
-        self.brokers, self.workload = brokers, WORKLOAD(brokers)
+        self.brokers, self.workload = brokers, (ServiceWorkload if HAS_SERVICES else Workload)(brokers)
+        self.other_features = self.levels()[1]
         self.topics = {}  # created along the way -> the values in partition 0
         self.mixed_controllers = set()
         self.began = time.monotonic()
 
     def controller(self):
         return self.brokers.member(self.brokers.controller())
+
+    def levels(self):
+        """(metadata.version, the levels of the other features)"""
+        levels = released.feature_levels(self.brokers)
+        return levels.pop("metadata.version"), levels
 
     def report(self, what):
         versions = " ".join(VERSION[m.binary] for m in self.brokers.members)
@@ -71,10 +74,7 @@ class Upgrade:
 
     def restart(self, member, binary, crash=False):
         self.stop(member, crash)
-        if all(
-            m.binary == NEW for m in self.brokers.alive()
-        ):  # the release cannot place a replica on a broker that is down
-            self.create_topic(self.brokers.alive()[0])
+        self.create_topic(self.brokers.alive()[0])
         self.start(member, binary)
 
     def start(self, member, binary):
@@ -117,7 +117,7 @@ class Upgrade:
             member.command("topic", "delete", f"{topic}-deleted")
         self.workload.administer()
         self.report("admin operations")
-        if RELEASED_LEVEL < NEWEST_LEVEL:
+        if LOCKS_OUT_RELEASE:
             self.finalizing_is_refused()
             self.report("finalizing is refused")
 
@@ -137,6 +137,8 @@ class Upgrade:
         last = self.controller()
         for index, member in enumerate(m for m in self.brokers.members if m is not last):
             self.restart(member, binary, crash_first and index == 0)
+            # The first new node has the old controller raise the level.
+            expect(self.levels, (SERVED_LEVEL, self.other_features), "the levels of the mixed cluster")
             self.administer()
         self.restart(last, last.binary)
         self.administer()
@@ -157,33 +159,14 @@ class Upgrade:
             )
 
     def write_large_record(self):
-        """(error of raising the topic's limit, its message, error of the write)"""
-        outcome = self.brokers.ask(
+        error, message = self.brokers.ask(
             lambda c: c.set_config(wire.TOPIC_RESOURCE, "topic-0", "max.message.bytes", 50_000_000)
         )
+        check_equal(error, 0, f"error of raising the topic's limit ({message})")
         self.workload.advance()
-        try:
-            send(
-                Producer(client_settings(self.brokers, enable_idempotence=True, message_max_bytes=20_000_000)),
-                "topic-0",
-                [(None, LARGE_VALUE)],
-            )
-        except KafkaException as error:
-            return *outcome, error.args[0].code()
+        producer = Producer(client_settings(self.brokers, enable_idempotence=True, message_max_bytes=20_000_000))
+        send(producer, "topic-0", [(None, LARGE_VALUE)])
         self.topics["topic-0"].append(LARGE_VALUE)
-        return *outcome, 0
-
-    def large_record_is_refused(self):
-        if not IS_FIRST:
-            return
-        config_error, message, write_error = self.write_large_record()
-        check_equal(
-            (config_error, write_error),
-            (KafkaError.INVALID_CONFIG, KafkaError.MSG_SIZE_TOO_LARGE),
-            "errors before finalizing",
-        )
-        check("metadata.version" in message, f"the refusal does not name the feature level: {message}")
-        self.report("a record of 10 MB is refused")
 
     def upgrade_command(self, *flags):
         """metadata.version (before, after)"""
@@ -192,12 +175,11 @@ class Upgrade:
 
     def finalize(self):
         level, newest = self.upgrade_command("--dry-run")
-        check_equal((level, newest), (RELEASED_LEVEL, NEWEST_LEVEL), "levels of a dry run")
-        self.large_record_is_refused()
+        check_equal((level, newest), (SERVED_LEVEL, released.NEWEST_LEVEL), "levels of a dry run")
         check_equal(self.upgrade_command(), (level, newest), "levels of the upgrade")
         check_equal(self.upgrade_command(), (newest, newest), "levels of a second upgrade")
-        config_error, message, write_error = self.write_large_record()
-        check_equal((config_error, write_error), (0, 0), f"errors after finalizing ({message})")
+        self.write_large_record()
+        self.verify_topics()
         self.report(f"finalized at level {newest}; a record of 10 MB is stored")
 
     def old_binary_is_refused(self):
@@ -219,27 +201,47 @@ class Upgrade:
     def run(self):
         self.workload.advance()
         released.force_snapshot(self.brokers, load.TOPIC)
+        check_equal(self.levels()[0], START_LEVEL, "metadata.version before the roll")
         self.roll(NEW)
-        self.large_record_is_refused()
         # The release must read the new version's metadata snapshot and recover from its journal.
         released.force_snapshot(self.brokers, load.TOPIC)
         self.roll(OLD, crash_first=True)
         self.roll(NEW, crash_first=True)
         self.finalize()
-        if RELEASED_LEVEL < NEWEST_LEVEL:
+        if LOCKS_OUT_RELEASE:
             self.old_binary_is_refused()
         self.report(self.workload.finish())
 
 
+def check_first_topics(brokers):
+    """The topics that 0.1.0 has written."""
+    first = brokers.members[0]
+    found = {f"topic {topic['topic']}": topic for topic in first.command("topic", "describe")}
+    for name, stored in json.loads((brokers.folder / "expected.json").read_text())["state"].items():
+        if name.startswith("topic ") and not name.startswith("topic __"):
+            check_equal(stored_state.observe_topic(first, found[name]), stored, name)
+
+
 def main():
-    brokers = cluster.Cluster(process.workdir("upgrade"), settings={"group_initial_rebalance_delay_ms": 0})
+    if IS_FINALIZED:
+        brokers = cluster.Cluster(process.workdir("upgrade"), settings={"group_initial_rebalance_delay_ms": 0})
+    else:
+        settings = released.SETTINGS | {"auto_leader_rebalance_enable": "true"}
+        brokers = cluster.Cluster(released.unpack("cluster-stopped", released.FIRST), settings=settings)
     for member in brokers.members:
         member.binary, member.start_deadline_s, member.stop_deadline_s = OLD, 60, 60
-    if RELEASE >= released.THIRD:
+    if HAS_SERVICES and not IS_FINALIZED:
+        with brokers:
+            released.raise_features(brokers, {"metadata.version": START_LEVEL, **SERVICE_FEATURES})
+            check_equal(brokers.stop(), 0, "exit code of the nodes")
+    if HAS_SERVICES:
         released.add_third_options(brokers)
     try:
         with brokers:
+            brokers.await_settled()
             Upgrade(brokers).run()
+            if not IS_FINALIZED:
+                check_first_topics(brokers)
             check_equal(brokers.stop(), 0, "exit code of the nodes")
     except Exception:
         for member in brokers.members:
@@ -250,7 +252,7 @@ def main():
         raise
     for member in brokers.members:
         released.verify_files(member)
-    print("upgrade: passed")
+    print(f"upgrade from metadata.version {START_LEVEL}: passed")
 
 
 if __name__ == "__main__":

@@ -1,24 +1,22 @@
 #!/bin/bash
-# `make upgrade`: rolls three nodes from each release to this version, back and forward again under load, then finalizes.
+# `make upgrade`: rolls three nodes from the previous release to this version, back and forward again under load, then finalizes.
 #
-#   run.sh [RELEASE...]     all by default
+#   run.sh [LEVEL...]     the metadata.version of the release's cluster; by default its own, and two that were never finalized
 #
-# With one release, TROUPE_RELEASED_BIN may name its program; without it, that is built from git history.
+# TROUPE_RELEASED_BIN may name the release's example event_sourcing; without it, that is built from git history.
 set -euo pipefail
 [ -z "${TROUPE_RELEASED_BIN:-}" ] || TROUPE_RELEASED_BIN=$(realpath -e "$TROUPE_RELEASED_BIN")
 cd "$(dirname "$0")/../../.."
-[ $# -gt 0 ] || set -- 0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0 0.8.0
-[ -z "${TROUPE_RELEASED_BIN:-}" ] || [ $# = 1 ] || { echo "upgrade: name the release that TROUPE_RELEASED_BIN is" >&2; exit 2; }
+[ $# -gt 0 ] || set -- 15 9 7
 build=$(realpath -m "${TROUPE_BUILD:-build/release}")
-export TROUPE_BIN="${TROUPE_BIN:-$build/examples/count_orders}" TROUPE_FAULTS_PROGRAMS="$build/tests/system/faults"
+export TROUPE_BIN="${TROUPE_BIN:-$build/examples/event_sourcing}" TROUPE_FAULTS_PROGRAMS="$build/tests/system/faults"
 for program in "$TROUPE_BIN" "$TROUPE_FAULTS_PROGRAMS"/faults-{writer,verifier}; do
   [ -x "$program" ] || { echo "upgrade: $program is not built: run make upgrade" >&2; exit 2; }
 done
-export PYTHONPATH="$PWD/tests/support:$PWD/tests/system/faults"
+export PYTHONPATH="$PWD/tests/support:$PWD/tests/system/faults:$PWD/tests/system/release"
 python=$(python3 -c 'import packages; print(packages.confluent_python())')
-for release in "$@"; do
-  [ -n "${TROUPE_RELEASED_BIN:-}" ] || tests/system/upgrade/build_release.sh "$release"
-  "$python" tests/system/upgrade/rolling_upgrade.py "$release" "${TROUPE_RELEASED_BIN:-$PWD/build/released/$release/program}"
-  [ "$release" != 0.2.0 ] || TROUPE_0_2_BIN="${TROUPE_RELEASED_BIN:-$PWD/build/released/$release/program}" \
-    python3 tests/support/sandbox.py "$python" tests/system/security/admin_access_test.py release_0_2
+release=$(python3 -c 'import released; print(released.PREVIOUS)')
+[ -n "${TROUPE_RELEASED_BIN:-}" ] || tests/system/upgrade/build_release.sh "$release"
+for level in "$@"; do
+  "$python" tests/system/upgrade/rolling_upgrade.py "${TROUPE_RELEASED_BIN:-$PWD/build/released/$release/program}" "$level"
 done

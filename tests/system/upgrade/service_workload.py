@@ -1,5 +1,4 @@
-"""The workload of an upgrade from 0.3.0 or later: also a tiered and a cached topic, a link, schemas, and entities on
-disk."""
+"""A workload that also has a tiered and a cached topic, a link, schemas, and asks to entities."""
 
 import process
 import released
@@ -29,8 +28,6 @@ class NumberWriter(Client):
 
 
 class ServiceWorkload(FeatureWorkload):
-    counter = released.COUNTERS[released.THIRD]
-
     def __init__(self, brokers):
         super().__init__(brokers)
         self.source = released.link_source(brokers)

@@ -165,7 +165,7 @@ class Workload:
             client.advance(50)
 
     def administer(self):
-        """Uses, through every node of a mixed cluster, what the release has beyond topics and groups."""
+        """Uses, through every node of a mixed cluster, what the workload has beyond topics and groups."""
 
     def finish(self):
         """Stops the clients, and checks that nothing was lost or duplicated."""
