@@ -27,7 +27,9 @@ enum class metadata_level : std::int16_t {
   lost_job_counts = 15,   ///< queues store their spent and lost jobs
   stored_time_floor = 15, ///< actors commit the time below which their outputs do not go
   script_secrets = 15,    ///< scripts have options.secret_files
-  latest = 15,
+
+  recorded_owners = 16, ///< topics, users, ACLs and quotas have an owner
+  latest = 16,
 };
 
 constexpr auto lowest_served_level = static_cast<std::int16_t>(metadata_level::lowest_served);

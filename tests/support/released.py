@@ -23,7 +23,7 @@ FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = RELEASES
 PREVIOUS = RELEASES[-1]
 # The metadata.version of each release's data.
 LEVELS = dict(zip(RELEASES, (7, 8, 9, 10, 11, 12, 13, 14, 15), strict=True))
-LOWEST_SERVED_LEVEL, NEWEST_LEVEL = 14, 15
+LOWEST_SERVED_LEVEL, NEWEST_LEVEL = 14, 16
 WAITING_LINE, RAISED_LINE = "waiting for metadata.version to be raised", "metadata.version was raised from"
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
 # Data that 0.9.0 has opened, written to and stopped, but never finalized: its name -> (the first release, its fixture).
