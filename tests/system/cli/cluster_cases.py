@@ -94,7 +94,7 @@ def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
     with node.Node(broker.folder / "leveled", settings={"admin_listener": "off"}) as single:
         check_equal(
             single.run("cluster", "upgrade").out,
-            "group.version        already at 1\nmetadata.version     already at 15\n"
+            "group.version        already at 1\nmetadata.version     already at 16\n"
             "share.version        already at 2\nstreams.version      already at 1\ntransaction.version  already at 2\n",
             "the text",
         )
@@ -104,7 +104,7 @@ def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
                 "dry_run": True,
                 "features": [
                     {"name": "group.version", "from": 1, "to": 1},
-                    {"name": "metadata.version", "from": 15, "to": 15},
+                    {"name": "metadata.version", "from": 16, "to": 16},
                     {"name": "share.version", "from": 2, "to": 2},
                     {"name": "streams.version", "from": 1, "to": 1},
                     {"name": "transaction.version", "from": 2, "to": 2},
@@ -113,7 +113,7 @@ def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
             "the JSON",
         )
     meta = single.data / "meta"
-    lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=15", b"metadata.version=99")
+    lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=16", b"metadata.version=99")
     meta.write_bytes(lines + b"checksum %08x\n" % wire.crc32c(lines))
     said = troupe(*single.argv()[1:], code=1).text
     check("does not support metadata.version 99" in said, said)

@@ -24,7 +24,7 @@ CAF_TEST_FIXTURE_SCOPE(update_features_tests, upgradable_node)
 CAF_TEST(ApiVersions shows the level that UpdateFeatures raises) {
   auto before = versions();
   CAF_CHECK(
-      (before.supported_features.at(0) == api_versions_response::supported_feature_key{"metadata.version", 7, 15}));
+      (before.supported_features.at(0) == api_versions_response::supported_feature_key{"metadata.version", 7, 16}));
   CAF_CHECK_EQUAL(level(), 14);
   CAF_CHECK_EQUAL(first_code(call<update_features_response>(upgrade, 1).results), 0);
   CAF_CHECK_EQUAL(level(), 15);
