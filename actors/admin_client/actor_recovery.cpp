@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/blocking.hpp>
 
@@ -91,45 +91,6 @@ result<worker::record_id> named_record(admin_client& admin, const metadata::acto
   return record;
 }
 
-/// A source has its commit on the changelog. Without one, a node that saw the old changelog would report a loss.
-result<void> create_changelog_again(admin_client& admin, const actor_reset& plan, bool is_source) {
-  auto created = admin.create_topic(*plan.changelog);
-  if (!created && created.error() != errc::topic_already_exists)
-    return fail(created.error().code, "state and offsets are reset, but topic '" + plan.changelog->name
-                                          + "' was not created again with its settings: " + created.error().detail);
-  return is_source ? admin.commit_offsets(plan.name, {{plan.changelog->name, {{partition_id{0}, offset{0}}}}})
-                   : result<void>{};
-}
-
-/// A reset needs no permission for the dead-letter topic, so a failure is ignored.
-void pass_dead_letters(admin_client& admin, const actor_reset& plan) {
-  if (plan.dead_letter_topic.empty())
-    return;
-  auto ends =
-      admin.list_offsets(plan.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{});
-  if (std::erase_if(ends, [](const auto& one) { return one.second == offset{0}; }); !ends.empty())
-    (void)admin.commit_offsets(plan.name, {{plan.dead_letter_topic, ends}});
-}
-
-/// Inputs that are read again are repartitioned again. An entity forwards records only if it finds the topic.
-result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, client::offset_map& commits) {
-  const auto topic = metadata::repartition_topic(plan.name);
-  if (!plan.offsets || plan.offsets->contains(topic) || plan.has_users_repartition)
-    return {};
-  const auto had_commits = std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; }) > 0;
-  if (!had_commits && !plan.has_orphaned_forwards)
-    return {};
-  auto settings =
-      admin.describe_topic(topic).and_then([&](const auto& found) { return settings_of_topic(admin, found); });
-  if (auto deleted = admin.delete_topic(topic); !deleted)
-    return fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
-  if (settings && plan.changelog)
-    settings->partitions = plan.changelog->partitions;
-  (void)settings.and_then(
-      [&](const auto& same) { return admin.create_topic(same); }); // else the actor says what it lacks
-  return {};
-}
-
 void skip_timer(const worker::record_id& timer, client::offset_map& commits, client::offset_map& changed) {
   for (auto& [input, position] : commits)
     if (auto mark = worker::parse_input_mark(position.metadata); input.partition.value() == timer.partition) {
@@ -137,43 +98,6 @@ void skip_timer(const worker::record_id& timer, client::offset_map& commits, cli
       position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
       changed[input] = position;
     }
-}
-
-/// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
-std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms) {
-  const auto mark = worker::parse_input_mark(before.metadata);
-  return to_words(worker::input_mark{
-      .reset = reset_ms, .failed_asks = mark.failed_asks, .answered = std::max(mark.answered, before.next.value())});
-}
-
-/// The watermark starts again with the state.
-std::string words_without_time(const client::group_offset& before) {
-  auto mark = worker::parse_input_mark(before.metadata);
-  worker::forget_event_times(mark);
-  return to_words(mark);
-}
-
-std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
-  std::vector<std::string> warnings;
-  for (const auto& input : actor.inputs)
-    if (auto starts = admin.list_offsets(input, admin_client::earliest); !starts)
-      warnings.push_back("it is unknown whether topic '" + input
-                         + "' still has the records to rebuild the state: " + starts.error().detail);
-    else if (std::ranges::any_of(*starts, [](const auto& first) { return first.second > offset{0}; }))
-      warnings.push_back("the oldest records of topic '" + input
-                         + "' are deleted, so the state cannot be rebuilt from it");
-  if (std::ranges::any_of(list_workers(admin).value_or(std::vector<worker::node_report>{}), [&](const auto& host) {
-        return (host.has_tasks || actor.type == "http") && std::ranges::count(host.types, actor.type) > 0;
-      }))
-    warnings.emplace_back(
-        "open calls are dropped, and records that are read again call their tasks again, with new ids");
-  for (const auto& [input, position] : fetch_group_commits(admin, actor.name, false).value_or(client::offset_map{}))
-    if (const auto runs = worker::parse_input_mark(position.metadata).failed_asks;
-        runs.size() >= worker::failed_ask_runs_max)
-      warnings.push_back("asks that failed before " + input.to_string() + " offset "
-                         + std::to_string(runs.begin()->first)
-                         + " are no longer known, and may take effect when they are read again");
-  return warnings;
 }
 
 } // namespace
@@ -254,82 +178,6 @@ result<void> skip_records(admin_client& admin, const std::string& name, const st
       changed[input] = position;
     }
     return store_group_commits(admin, name, changed);
-  });
-}
-
-result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& name,
-                                     const std::optional<start_point>& where) {
-  auto target = find_recovery_target(admin, name);
-  if (!target)
-    return fail(std::move(target));
-  const auto& actor = target->actor;
-  if (actor.is_queue() && !where)
-    return fail(errc::invalid_argument, "actor '" + name + "' is a queue and has no state: leave out --keep-offsets");
-  actor_reset plan{name, actor.is_queue()};
-  if (where && where->where != start_point::kind::end)
-    plan.dead_letter_topic = actor.dead_letter_topic;
-  if (const auto hidden = admin.describe_topic(metadata::repartition_topic(name)); where && hidden)
-    plan.may_reorder = hidden->partitions.size() > 1 && where->where != start_point::kind::end;
-  if (where)
-    plan.offsets.emplace();
-  std::int32_t instances = 1;
-  for (const auto& input : actor.inputs) {
-    auto topic = admin.await_topic(input);
-    if (!topic)
-      return fail(std::move(topic));
-    auto offsets = where ? new_offsets(admin, *topic, *where) : offsets_by_partition{};
-    if (!offsets)
-      return fail(std::move(offsets));
-    if (where)
-      (*plan.offsets)[input] = std::move(*offsets);
-    if (actor.placement != metadata::actor_placement::singleton)
-      instances = std::max(instances, static_cast<std::int32_t>(topic->partitions.size()));
-  }
-  auto changelog = admin.describe_topic(metadata::changelog_topic(name));
-  if (!changelog && changelog.error() != errc::not_found)
-    return fail(std::move(changelog));
-  if (!changelog || actor.is_queue())
-    return plan;
-  return settings_of_topic(admin, *changelog).map([&](admin_client::new_topic copy) {
-    if (target->is_placed)
-      copy.partitions = instances;
-    plan.changelog = std::move(copy);
-    plan.warnings = reset_warnings(admin, actor);
-    return plan;
-  });
-}
-
-result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
-  return while_stopped(admin, plan.name, [&]() -> result<void> {
-    if (plan.is_queue)
-      return admin.alter_share_offsets(plan.name, *plan.offsets);
-    auto commits = fetch_group_commits(admin, plan.name, true);
-    // Storing them unchanged shows that the user may commit, before the state is gone.
-    if (auto allowed = commits.and_then([&](const auto& all) { return store_group_commits(admin, plan.name, all); });
-        !allowed)
-      return allowed;
-    if (auto deleted = plan.changelog ? admin.delete_topic(plan.changelog->name) : result<void>{}; !deleted)
-      return fail(deleted.error().code,
-                  "cannot delete topic '" + plan.changelog->name + "': " + deleted.error().detail);
-    auto is_source = commits->erase({metadata::changelog_topic(plan.name), partition_id{0}}) > 0;
-    if (auto dropped = drop_repartitioned(admin, plan, *commits); !dropped)
-      return dropped;
-    // An offset outside the inputs is a position in the dead-letter topic, so there are replayed letters.
-    const auto has_replays = plan.offsets && std::ranges::any_of(*commits, [&](const auto& one) {
-                               return !plan.offsets->contains(one.first.topic);
-                             });
-    const auto reset_ms = has_replays ? wall_ms_of(admin) : 0;
-    auto before = *commits;
-    for (auto& [input, position] : *commits)
-      position.metadata = plan.offsets ? "" : words_without_time(position);
-    for (const auto& [topic, offsets] : plan.offsets.value_or(admin_client::topic_offsets{}))
-      for (auto [partition, next] : offsets)
-        (*commits)[{topic, partition}] = {next, no_leader_epoch,
-                                          words_after_reset(before[{topic, partition}], reset_ms)};
-    if (auto stored = store_group_commits(admin, plan.name, *commits); !stored)
-      return stored;
-    pass_dead_letters(admin, plan);
-    return plan.changelog ? create_changelog_again(admin, plan, is_source) : result<void>{};
   });
 }
 

@@ -1,4 +1,4 @@
-// Skips records and resets state. A placed actor is paused meanwhile. The name may also be that of a stopped
+// Skips records, and stops an actor while a command changes it. The name may also be that of a stopped
 // cluster::run(), and for a skip that of a stopped cluster::consume().
 #pragma once
 
@@ -31,23 +31,5 @@ result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, cons
                                                        const skip_filter& filter);
 /// Each goes to the dead-letter topic, or is dropped, when its instance reaches it.
 result<void> skip_records(admin_client& admin, const std::string& name, const std::vector<worker::record_id>& records);
-
-struct actor_reset {
-  std::string name;
-  bool is_queue = false;
-  std::optional<admin_client::new_topic> changelog{};   ///< to delete and create again; empty: there is none
-  std::optional<admin_client::topic_offsets> offsets{}; ///< empty: keep the committed ones
-  std::string dead_letter_topic{}; ///< if the originals of its letters are read again, so that none may be replayed
-  bool may_reorder = false;        ///< a key's records may be in several partitions, which are merged by time
-  std::vector<std::string> warnings{};
-  bool has_orphaned_forwards = false; ///< the repartition topic is the actor's, although no commit refers to it
-  bool has_users_repartition = false; ///< that topic is a user's, although a commit may refer to it
-};
-
-/// Changes nothing. Without `where`, the offsets stay.
-result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& name,
-                                     const std::optional<start_point>& where);
-/// If it is interrupted, the actor reports lost state until the reset is repeated.
-result<void> reset_actor(admin_client& admin, const actor_reset& plan);
 
 } // namespace troupe::admin_requests

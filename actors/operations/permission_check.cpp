@@ -171,7 +171,7 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
 }
 
 result<void> check_may_replay(admin_client& admin, const std::string& name, const std::string& group,
-                              const application_support::replay_report& letters) {
+                              const replay_report& letters) {
   std::vector<needed_permission> needed{{acl_operation::write, acl_resource::transactional_id, name + "-replay"},
                                         {acl_operation::read, acl_resource::group, group}};
   for (const auto& [topic, count] : letters.records)

@@ -1,7 +1,7 @@
 // For the dry run of a request that the protocol cannot validate.
 #pragma once
 
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "runtime/security/acl.hpp"
 #include <troupe/admin.hpp>
 
@@ -49,6 +49,6 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
                                     const std::string& new_name = {});
 /// For sending dead letters back. `group` keeps the position in them.
 result<void> check_may_replay(admin_client& admin, const std::string& name, const std::string& group,
-                              const application_support::replay_report& letters);
+                              const replay_report& letters);
 
 } // namespace troupe::operations

@@ -3,7 +3,7 @@
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/admin_client/share_failures.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/cluster_view.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/number_text.hpp"
@@ -97,7 +97,7 @@ void check_actors(admin_client& client, cluster_status& status) {
 
 void check_dead_letters(admin_client& client, cluster_status& status) {
   for (const auto& [name, actor] : admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{}))
-    if (auto waiting = application_support::count_waiting_letters(client, actor);
+    if (auto waiting = count_waiting_letters(client, actor);
         has_report(waiting, "the dead letters of actor " + name, status) && *waiting > 0)
       status.warnings.push_back("actor " + actor.name + " has dead letters in topic '" + actor.dead_letter_topic
                                 + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
@@ -140,8 +140,7 @@ void check_queues(admin_client& client, cluster_status& status) {
       status.warnings.push_back(
           "share group " + name
           + " has no worker, and retention has deleted unfinished jobs of it; start a worker, or delete the group");
-    if (failures->failed > failures->discarded
-        && application_support::has_waiting_letters(client, group.name).value_or(false))
+    if (failures->failed > failures->discarded && has_waiting_letters(client, group.name).value_or(false))
       status.warnings.push_back("share group " + name + " has dead letters, and "
                                 + counted(failures->failed, "failed job")
                                 + " in all; once their cause is fixed, run `troupe group replay " + name + "`");

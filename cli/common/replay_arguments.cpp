@@ -23,10 +23,9 @@ void replay_arguments::add_to(CLI::App& replay) {
   replay.add_option("--count", options.count, "Send at most this many letters")->check(non_negative())->type_name("N");
 }
 
-result<application_support::replay_report>
-run_replay(const replay_arguments& arguments, const streams& to, admin_client& admin,
-           result<application_support::replay_report> (*replay)(admin_client&, const std::string&,
-                                                                const application_support::replay_options&)) {
+result<operations::replay_report> run_replay(
+    const replay_arguments& arguments, const streams& to, admin_client& admin,
+    result<operations::replay_report> (*replay)(admin_client&, const std::string&, const operations::replay_options&)) {
   const interruption interrupted;
   auto options = arguments.options;
   options.is_cancelled = [&] { return interrupted.has_come(); };

@@ -1,7 +1,7 @@
 // What `troupe group replay` and `troupe actor replay` have in common.
 #pragma once
 
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "cli/common/arguments.hpp"
 
 namespace troupe::command {
@@ -10,16 +10,15 @@ struct replay_arguments {
   connection_arguments connection;
   bool is_json = false;
   std::string name;
-  application_support::replay_options options;
+  operations::replay_options options;
 
   /// Adds --dry-run and the options that select letters.
   void add_to(CLI::App& replay);
 };
 
 /// Calls `replay` so that Ctrl-C ends it after the current transaction, which is an error. Prints its warnings.
-result<application_support::replay_report>
-run_replay(const replay_arguments& arguments, const streams& to, admin_client& admin,
-           result<application_support::replay_report> (*replay)(admin_client&, const std::string&,
-                                                                const application_support::replay_options&));
+result<operations::replay_report> run_replay(
+    const replay_arguments& arguments, const streams& to, admin_client& admin,
+    result<operations::replay_report> (*replay)(admin_client&, const std::string&, const operations::replay_options&));
 
 } // namespace troupe::command

@@ -45,7 +45,7 @@ void add_reset(CLI::App& group, invocation& chosen) {
 
 int replay_group_letters(const replay_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.name;
-  auto done = run_replay(arguments, to, client, application_support::replay_queue_letters);
+  auto done = run_replay(arguments, to, client, operations::replay_queue_letters);
   if (done && arguments.options.only_checks)
     done = operations::check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
   if (!done)

@@ -2,7 +2,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/tier_admin.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
@@ -160,7 +160,7 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
     return report(to, workers.error());
   auto status = actor_status(admin, *actor, *workers);
   const auto waiting = status["lag"].is_null() ? fail(errc::busy, "its offsets cannot be read")
-                                               : application_support::count_waiting_letters(admin, *actor);
+                                               : operations::count_waiting_letters(admin, *actor);
   const auto letters = waiting.value_or(0);
   const auto is_unknown =
       !waiting && !actor->dead_letter_topic.empty() && admin_requests::is_unavailable(waiting.error());

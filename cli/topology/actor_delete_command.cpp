@@ -1,6 +1,6 @@
 #include "cli/topology/actor_delete_command.hpp"
 
-#include "actors/operations/actor_deletion.hpp"
+#include "actors/operations/actor/actor_deletion.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
@@ -58,7 +58,7 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
   auto choices = rescale_choices_of(arguments);
   if (!choices)
     return report_usage(to, choices.error());
-  auto done = application_support::rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
+  auto done = operations::rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
   if (done && arguments.only_shows)
     done = operations::check_may_change_actor(admin, operations::actor_change::rescale, arguments.name).map([&] {
       return *done;
@@ -87,8 +87,7 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
 }
 
 int rename_actor_state(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
-  auto stays_paused =
-      application_support::rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
+  auto stays_paused = operations::rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
   if (stays_paused && arguments.only_shows)
     stays_paused =
         operations::check_may_change_actor(admin, operations::actor_change::rename, arguments.name, arguments.new_name)
@@ -126,8 +125,8 @@ void warn_of_late_letters(const replay_arguments& arguments, const streams& to, 
   first_only.only_checks = true;
   first_only.count = 1;
   if (watermark_ms >= 0
-      && !application_support::replay_dead_letters(admin, arguments.name, first_only)
-              .value_or(application_support::replay_report{})
+      && !operations::replay_dead_letters(admin, arguments.name, first_only)
+              .value_or(operations::replay_report{})
               .records.empty())
     to.err << "warning: the watermark of actor " << arguments.name << " is at "
            << operations::utc_text(timestamp_ms{watermark_ms})
@@ -139,7 +138,7 @@ void warn_of_late_letters(const replay_arguments& arguments, const streams& to, 
 int replay_actor_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
   const auto only_shows = arguments.options.only_checks;
   warn_of_late_letters(arguments, to, admin);
-  auto done = run_replay(arguments, to, admin, application_support::replay_dead_letters);
+  auto done = run_replay(arguments, to, admin, operations::replay_dead_letters);
   if (done && only_shows)
     done = operations::check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
   if (!done)

@@ -1,7 +1,8 @@
 #include "cli/topology/actor_recovery_command.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/operations/actor_deletion.hpp"
+#include "actors/operations/actor/actor_deletion.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/common/client_command.hpp"
@@ -57,7 +58,7 @@ int skip_actor_records(const actor_recovery_arguments& arguments, const streams&
 }
 
 void show_actor_reset(const actor_recovery_arguments& arguments, const streams& to,
-                      const admin_requests::actor_reset& plan) {
+                      const operations::actor_reset& plan) {
   auto offsets = json::array();
   for (const auto& [topic, partitions] : plan.offsets.value_or(admin_client::topic_offsets{}))
     for (auto [partition, next] : partitions)
@@ -93,8 +94,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
-  auto plan = admin_requests::plan_actor_reset(admin, arguments.name,
-                                               arguments.keeps_offsets ? std::nullopt : std::optional{*where});
+  auto plan = operations::plan_actor_reset(admin, arguments.name,
+                                           arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
     return report(to, plan.error());
   // A type or a script without state may have replaced one that had some.
@@ -115,7 +116,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
                   + " of '" + arguments.name + "'";
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "Warning: " + effect + ". Type yes to continue: "))
       return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
-    if (auto done = admin_requests::reset_actor(admin, *plan); !done)
+    if (auto done = operations::reset_actor(admin, *plan); !done)
       return report(to, done.error());
   } else if (auto allowed = operations::check_may_change_actor(admin, operations::actor_change::reset, arguments.name);
              !allowed) {

@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/topic_changes.hpp"
 #include "cli/config/actor_permissions.hpp"
@@ -81,11 +81,11 @@ struct operation_runner {
   result<void> operator()(topology::delete_actor) const { return admin_requests::delete_actor(admin, name); }
 
   result<void> operator()(const topology::rename_actor& how) const {
-    return application_support::rename_actor(admin, how.from, name).map([](bool) {});
+    return operations::rename_actor(admin, how.from, name).map([](bool) {});
   }
   result<void> operator()(topology::rescale_actor how) const {
-    return application_support::rescale_actor(admin, name, {how.instances}, false, *former_ends)
-        .map([](const application_support::rescale_report&) {});
+    return operations::rescale_actor(admin, name, {how.instances}, false, *former_ends)
+        .map([](const operations::rescale_report&) {});
   }
 
   result<void> operator()(const topology::move_partitions& how) const {
@@ -186,7 +186,7 @@ void check_rescales(admin_client& admin, const topology::desired_state& desired,
       actor = actual.actors.find(former->second);
     if (!rescale || actor == actual.actors.end() || actor->second.placement == metadata::actor_placement::singleton)
       continue;
-    if (const auto tried = application_support::rescale_actor(admin, actor->first, {}, true);
+    if (const auto tried = operations::rescale_actor(admin, actor->first, {}, true);
         !tried && tried.error() == errc::invalid_argument)
       planned.problems.push_back({"actor", what.name, "inputs", tried.error().detail,
                                   "first run `troupe actor rescale " + actor->first + " --partitions "

@@ -2,7 +2,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/shown_record.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 
 namespace troupe::admin {
@@ -13,13 +13,12 @@ constexpr std::size_t listed_letters_max = 100;
 constexpr std::size_t listed_letter_bytes = 1'024;
 constexpr std::size_t listed_error_bytes = 4'096;
 
-result<application_support::replay_report> pass_letters(api_call& call, bool is_queue,
-                                                        application_support::replay_options options) {
+result<operations::replay_report> pass_letters(api_call& call, bool is_queue, operations::replay_options options) {
   const auto connection = client_connection(call);
   admin_client admin{connection.access(), call.admin.options()};
   const auto name = call.arguments.text("name");
-  return is_queue ? application_support::replay_queue_letters(admin, name, options)
-                  : application_support::replay_dead_letters(admin, name, options);
+  return is_queue ? operations::replay_queue_letters(admin, name, options)
+                  : operations::replay_dead_letters(admin, name, options);
 }
 
 /// Empty if there is none.
@@ -51,7 +50,7 @@ result<json> get_letters(api_call& call) {
     return tl::unexpected{topic.error()};
   auto letters = json::array();
   auto has_more = false;
-  application_support::replay_options options{.only_checks = true};
+  operations::replay_options options{.only_checks = true};
   options.is_cancelled = [&] { return has_more = has_more || !call.has_time(); };
   options.on_letter = [&](const auto&... letter) {
     has_more = has_more || letters.size() == listed_letters_max;
@@ -68,21 +67,20 @@ template <bool Skips>
 result<json> post_letters(api_call& call) {
   const auto& arguments = call.arguments;
   auto has_more = false;
-  const application_support::replay_options options{.only_checks = arguments.flag("dry_run"),
-                                                    .key = arguments.has("key") ? std::optional{arguments.text("key")}
-                                                                                : std::nullopt,
-                                                    .is_cancelled = [&] { return has_more = !call.has_time(); },
-                                                    .skips = Skips};
-  return pass_letters(call, arguments.flag("queue"), options)
-      .map([&](const application_support::replay_report& report) {
-        std::size_t count = 0;
-        for (const auto& [topic, records] : report.records)
-          count += records;
-        return json{{"count", count},
-                    {"passed", report.asks + report.orphans},
-                    {"warnings", report.warnings},
-                    {"has_more", has_more}};
-      });
+  const operations::replay_options options{.only_checks = arguments.flag("dry_run"),
+                                           .key = arguments.has("key") ? std::optional{arguments.text("key")}
+                                                                       : std::nullopt,
+                                           .is_cancelled = [&] { return has_more = !call.has_time(); },
+                                           .skips = Skips};
+  return pass_letters(call, arguments.flag("queue"), options).map([&](const operations::replay_report& report) {
+    std::size_t count = 0;
+    for (const auto& [topic, records] : report.records)
+      count += records;
+    return json{{"count", count},
+                {"passed", report.asks + report.orphans},
+                {"warnings", report.warnings},
+                {"has_more", has_more}};
+  });
 }
 
 result<json> post_skip(api_call& call) {

@@ -2,7 +2,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/full_disks.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "runtime/topology/actor_status.hpp"
 
@@ -63,7 +63,7 @@ json letters_to_replay(api_call& call, const metadata::actor_definition& actor) 
     return {};
   const auto connection = client_connection(call);
   admin_client admin{connection.access(), {.timeout_ms = count_timeout_ms}};
-  const auto count = application_support::count_waiting_letters(admin, actor);
+  const auto count = operations::count_waiting_letters(admin, actor);
   return count ? json(*count) : json();
 }
 

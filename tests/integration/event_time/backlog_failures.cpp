@@ -2,7 +2,7 @@
 #define CAF_SUITE backlog_failures
 #include "caf/test/unit_test.hpp"
 
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "tests/integration/event_time/backlog_cluster.hpp"
 
 #include <filesystem>
@@ -48,10 +48,10 @@ CAF_TEST(a line of a file that its topic refuses costs one dead letter) {
   CAF_CHECK_EQUAL(cluster.values("dead"), lines{largest + "y"});
   CAF_CHECK_EQUAL(cluster.instances("a").at(0).restarts, 0U);
   auto waiting_letters = [&] {
-    return application_support::count_waiting_letters(cluster.admin, cluster.definition("a")).value();
+    return operations::count_waiting_letters(cluster.admin, cluster.definition("a")).value();
   };
   CAF_CHECK_EQUAL(waiting_letters(), 1U); // for `troupe status`
-  const auto report = application_support::replay_dead_letters(cluster.admin, "a").value();
+  const auto report = operations::replay_dead_letters(cluster.admin, "a").value();
   CAF_CHECK_EQUAL(report.orphans, 1U);
   CAF_CHECK(report.records.empty());
   CAF_CHECK_EQUAL(waiting_letters(), 0U);

@@ -2,7 +2,7 @@
 #define CAF_SUITE output_times
 #include "caf/test/unit_test.hpp"
 
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/worker/any_thread/actor_directory.hpp"
 #include "actors/worker/handler/output_rules.hpp"
 #include "tests/integration/event_time/backlog_cluster.hpp"
@@ -123,7 +123,7 @@ function handle(record) troupe.send("out", assert(record.key ~= "bad") and recor
         fixed.options["url"] = service.url();
       cluster.define(fixed);
       cluster.settle();
-      CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "price"));
+      CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "price"));
       cluster.settle();
       if (has_windows)
         CAF_CHECK_EQUAL(cluster.counted(), 2);

@@ -2,8 +2,9 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "tests/integration/worker/meter.hpp"
 
 using namespace troupe;
@@ -22,12 +23,12 @@ void make_letters(metering& cluster, const std::string& trouble) {
   cluster.set_trouble(trouble);
   send_each_kind(cluster, "bad");
   cluster.advance(20s);
-  CAF_REQUIRE(application_support::count_waiting_letters(cluster.admin, cluster.actor).value() == 5);
+  CAF_REQUIRE(operations::count_waiting_letters(cluster.admin, cluster.actor).value() == 5);
 }
 
 void rename_to(metering& cluster, const lines& names) {
   for (const auto& name : names)
-    CAF_REQUIRE(application_support::rename_actor(cluster.admin, std::exchange(cluster.actor.name, name), name));
+    CAF_REQUIRE(operations::rename_actor(cluster.admin, std::exchange(cluster.actor.name, name), name));
 }
 
 } // namespace
@@ -36,15 +37,15 @@ CAF_TEST(every kind of letter is replayed once across renames) {
   for (const auto* trouble : {"throws", "is rejected"}) {
     metering cluster{2};
     make_letters(cluster, trouble);
-    CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "a")); // they fail again
+    CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "a")); // they fail again
     CAF_REQUIRE(cluster.run_until([&] { return cluster.advance(1s), cluster.records("dead").size() == 10; }));
     cluster.place([](auto& actor) { actor.paused = true; });
     rename_to(cluster, {"b", "c"});
-    CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "c"));
+    CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "c"));
     rename_to(cluster, {"d", "e"});
     cluster.actor.paused = false;
     cluster.set_trouble("none");
-    CAF_CHECK(application_support::replay_dead_letters(cluster.admin, "e").value().records.empty());
+    CAF_CHECK(operations::replay_dead_letters(cluster.admin, "e").value().records.empty());
     CAF_CHECK_EQUAL(cluster.deliveries("bad"), 5);
     auto sent = cluster.contents("out");
     std::ranges::sort(sent);
@@ -58,14 +59,14 @@ CAF_TEST(letters of timers wait for an input that can take them) {
   cluster.set_trouble("none");
   auto replay_with = [&](const std::string& policy) {
     CAF_REQUIRE(cluster.admin.alter_configs({.name = "in"}, {{"cleanup.policy", policy}}));
-    auto report = application_support::replay_dead_letters(cluster.admin, "a").value();
+    auto report = operations::replay_dead_letters(cluster.admin, "a").value();
     cluster.advance(15s);
     return std::vector{report.records["in"], report.timers};
   };
   using counts = std::vector<std::size_t>;
   CAF_CHECK_EQUAL(replay_with("compact"), (counts{2, 3}));
   CAF_CHECK_EQUAL(replay_with("compact"), (counts{0, 3}));
-  CAF_CHECK_EQUAL(application_support::count_waiting_letters(cluster.admin, cluster.actor).value(), 3U);
+  CAF_CHECK_EQUAL(operations::count_waiting_letters(cluster.admin, cluster.actor).value(), 3U);
   CAF_CHECK_EQUAL(replay_with("delete"), (counts{3, 0}));
   CAF_CHECK_EQUAL(replay_with("delete"), (counts{0, 0}));
   CAF_CHECK_EQUAL(cluster.deliveries("bad"), 5);
@@ -78,7 +79,7 @@ CAF_TEST(nothing revives a deleted entity) {
   cluster.write(
       "in",
       {{"ada", "window"}, {"ada", "event"}, {"ada", "timer"}, {"ada", "delete"}, {"bad", "delete"}, {"bob", "window"}});
-  CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "a"));
+  CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "a"));
   cluster.advance(15s);
   CAF_CHECK_EQUAL(cluster.contents("out"), lines{"bob=1"});
 }
@@ -128,14 +129,14 @@ CAF_TEST(a failed ask has no effect after a rename and resets) {
     for (int i = 0; i < 2; ++i)
       CAF_CHECK(cluster.client().ask("a", "bad", "record").has_value() == (trouble == "none"));
   }
-  CAF_CHECK(application_support::replay_dead_letters(cluster.admin, "a").value().asks == 4);
-  CAF_CHECK(application_support::count_waiting_letters(cluster.admin, cluster.actor).value() == 0);
+  CAF_CHECK(operations::replay_dead_letters(cluster.admin, "a").value().asks == 4);
+  CAF_CHECK(operations::count_waiting_letters(cluster.admin, cluster.actor).value() == 0);
   rename_to(cluster, {"b"});
   for (const std::string trouble : {"throws", "none"}) { // an ask that fails only in a rebuild still counts
     cluster.set_trouble(trouble);
     const admin_requests::start_point beginning{admin_requests::start_point::kind::beginning};
-    CAF_REQUIRE(admin_requests::reset_actor(cluster.admin,
-                                            admin_requests::plan_actor_reset(cluster.admin, "b", beginning).value()));
+    CAF_REQUIRE(
+        operations::reset_actor(cluster.admin, operations::plan_actor_reset(cluster.admin, "b", beginning).value()));
     cluster.advance(2s);
     CAF_CHECK_EQUAL(cluster.deliveries("bad"), trouble == "none" ? 2 : 0);
   }

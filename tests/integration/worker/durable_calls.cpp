@@ -1,9 +1,9 @@
 #define CAF_SUITE durable_calls
 #include "caf/test/unit_test.hpp"
 
-#include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
 #include "actors/application/open_calls.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/check_contains.hpp"
@@ -145,7 +145,7 @@ CAF_TEST(each call ends with one message) {
     run.cluster.advance(1s);
     CAF_CHECK(run.cluster.instances("a").at(0).open_calls == 1);
     CAF_CHECK_EQUAL(run.cluster.instances("a").at(0).call_error, "task echo, attempt 1: 503");
-    CAF_REQUIRE(application_support::rename_actor(run.cluster.admin, "a", "b"));
+    CAF_REQUIRE(operations::rename_actor(run.cluster.admin, "a", "b"));
     CAF_CHECK_EQUAL(run.outputs(4), (lines{"a=fine", "b=failed echo no",
                                            "c=unknown echo the result of 900000 bytes exceeds the limit of 900000",
                                            "d=unknown echo the deadline has passed; the last error was: 503"}));
@@ -162,11 +162,11 @@ CAF_TEST(a failed result is replayed without its task and a failed ask is not ) 
   CAF_REQUIRE(run.cluster.run_until([&] { return run.cluster.records("dead").size() == 2; }));
   run.cluster.place([](auto& actor) { actor.options["fixed"] = "yes"; });
   run.cluster.advance(2s);
-  CAF_CHECK(application_support::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 2);
-  CAF_CHECK(application_support::replay_dead_letters(run.cluster.admin, "a").value().asks == 1);
+  CAF_CHECK(operations::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 2);
+  CAF_CHECK(operations::replay_dead_letters(run.cluster.admin, "a").value().asks == 1);
   CAF_CHECK_EQUAL(run.outputs(1), lines{"a=poison"});
   CAF_CHECK(run.attempts["poison"].size() == 1);
-  CAF_CHECK(application_support::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 0);
+  CAF_CHECK(operations::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 0);
 }
 
 CAF_TEST(a record with an unknown task waits for the fix) {
@@ -231,7 +231,7 @@ CAF_TEST(a rate is for the whole actor wherever its calls are) {
     shop cluster{{application{}.add_task("echo", count, {.rate = 5}).add_entity<dialer>("d").types().at("d")}};
     cluster.place();
     cluster.advance(2s);
-    CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {.instances = 3}));
+    CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {.instances = 3}));
     for (int key = 0; key < 120; ++key)
       CAF_REQUIRE(cluster.client().ask("a", std::to_string(key % keys), "fine"));
     attempts = 0;
@@ -335,7 +335,7 @@ CAF_TEST(ordered calls keep their order through retries and a kill and a rescale
     cluster.start("n1");
     cluster.step_clock("n1", -30s);
     call_more();
-    CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {.instances = 3}));
+    CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {.instances = 3}));
     call_more();
     run.outputs(54);
     std::map<char, lines> seen;
@@ -412,7 +412,7 @@ CAF_TEST(a handler turns a failed call into a failed ask or a dead letter) {
   cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
   cluster.advance(5s);
   CAF_CHECK(cluster.instances("a").at(0).dead_letters == 1);
-  CAF_CHECK(application_support::replay_dead_letters(cluster.admin, "a").value().records.at("in") == 1);
+  CAF_CHECK(operations::replay_dead_letters(cluster.admin, "a").value().records.at("in") == 1);
   CAF_REQUIRE(cluster.run_until([&] { return cluster.records("dead").size() == 2; }));
   CAF_CHECK(cluster.records("dead").back().header("troupe.error") == "404"); // a record without a key has called
 }

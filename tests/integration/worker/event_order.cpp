@@ -2,8 +2,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
-#include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_windows.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/meter.hpp"
 #include "tests/support/check_contains.hpp"
@@ -178,7 +178,7 @@ CAF_TEST(a rescale keeps the order of a backlog that is partly forwarded) {
   CAF_REQUIRE(writer.flush());
   cluster.place();
   CAF_REQUIRE(cluster.commits(24));
-  CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {3}));
+  CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {3}));
   for (int key = 0; key < 12; ++key)
     cluster.write("in", {{encoded(key), "4"}});
   cluster.advance(2s);
@@ -207,7 +207,7 @@ CAF_TEST(further rescales keep the order of records that are still moving) {
     cluster.place([](auto& actor) { actor.restart_backoff_max_ms = 1'000; });
     CAF_REQUIRE(cluster.commits(122));
     for (int count = 3; count <= last_count; ++count) {
-      CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {count}));
+      CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {count}));
       cluster.advance(3s);
     }
     write_turn(2);

@@ -1,9 +1,9 @@
 #define CAF_SUITE homes
 #include "caf/test/unit_test.hpp"
 
-#include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/account.hpp"
 #include "tests/integration/worker/entity_types.hpp"
@@ -53,7 +53,7 @@ struct divided : shop {
   }
 
   std::string rescale(const worker::rescale_choices& choices) {
-    const auto done = application_support::rescale_actor(admin, "a", choices);
+    const auto done = operations::rescale_actor(admin, "a", choices);
     return done ? "" : done.error().detail;
   }
 
@@ -114,7 +114,7 @@ CAF_TEST(the dead letter of a forwarded record is replayed) {
   CAF_REQUIRE(cluster.writer.flush());
   CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("dead").empty(); }));
   header_echo::is_broken = false;
-  CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "a", false));
+  CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "a", false));
   CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("out").empty(); }));
   CAF_CHECK_EQUAL(std::string{cluster.records("out").at(0).value()}, "in troupe.replay");
 }
@@ -220,8 +220,8 @@ CAF_TEST(an entity still forwards after a reset) {
   cluster.place();
   cluster.scatter(3);
   CAF_REQUIRE(cluster.all_have(3));
-  CAF_REQUIRE(admin_requests::reset_actor(
-      cluster.admin, admin_requests::plan_actor_reset(
+  CAF_REQUIRE(operations::reset_actor(
+      cluster.admin, operations::plan_actor_reset(
                          cluster.admin, "a", admin_requests::start_point{admin_requests::start_point::kind::beginning})
                          .value()));
   cluster.scatter(3);
@@ -234,12 +234,12 @@ CAF_TEST(a rename keeps state and offsets) {
   cluster.define({.name = "taken", .type = "tested", .inputs = {"dead"}});
   cluster.scatter(3);
   CAF_REQUIRE(cluster.all_have(3));
-  CHECK_CONTAINS(application_support::rename_actor(cluster.admin, "a", "taken").error().detail, "already exists");
+  CHECK_CONTAINS(operations::rename_actor(cluster.admin, "a", "taken").error().detail, "already exists");
   cluster.scatter(3);
-  CAF_CHECK(application_support::rename_actor(cluster.admin, "a", "b") == false);
+  CAF_CHECK(operations::rename_actor(cluster.admin, "a", "b") == false);
   CAF_CHECK(cluster.all_have(6, "b"));
   CHECK_CONTAINS(cluster.ask("0", "1"), "does not exist");
-  CHECK_CONTAINS(application_support::rename_actor(cluster.admin, "b", "a").error().detail, "already has data");
+  CHECK_CONTAINS(operations::rename_actor(cluster.admin, "b", "a").error().detail, "already has data");
   CAF_CHECK(cluster.all_have(6, "b"));
 }
 

@@ -4,8 +4,8 @@
 
 #include "tests/integration/worker/shop.hpp"
 
-#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 using namespace troupe;
@@ -30,8 +30,7 @@ std::string problems(shop& cluster) {
 }
 
 void reset(shop& cluster, std::optional<admin_requests::start_point> where) {
-  CAF_REQUIRE(
-      admin_requests::reset_actor(cluster.admin, admin_requests::plan_actor_reset(cluster.admin, "a", where).value()));
+  CAF_REQUIRE(operations::reset_actor(cluster.admin, operations::plan_actor_reset(cluster.admin, "a", where).value()));
 }
 
 void pause(shop& cluster) {

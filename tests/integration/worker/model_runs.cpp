@@ -3,8 +3,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/random.hpp"
 #include "tests/integration/worker/sequential_model.hpp"
@@ -243,7 +243,7 @@ private:
   }
 
   void replay() {
-    if (!must(application_support::replay_dead_letters(cluster_.admin, name_, false)).records.empty())
+    if (!must(operations::replay_dead_letters(cluster_.admin, name_, false)).records.empty())
       note("replay");
   }
 
@@ -279,7 +279,7 @@ private:
 
   void rename() {
     note("rename");
-    must(application_support::rename_actor(cluster_.admin, name_, name_ + "a"));
+    must(operations::rename_actor(cluster_.admin, name_, name_ + "a"));
     name_ += "a";
   }
 
@@ -287,7 +287,7 @@ private:
   void rescale() {
     const auto count = partitions_ + 1;
     const auto goes_on_writing = !has_other_partitioner_ && !transaction_;
-    if (const auto checked = application_support::rescale_actor(cluster_.admin, name_, {count}, true);
+    if (const auto checked = operations::rescale_actor(cluster_.admin, name_, {count}, true);
         !checked && checked.error().detail.ends_with("migrate first"))
       return;
     is_rescaling_ = true;
@@ -305,7 +305,7 @@ private:
       return wait(done, limit);
     };
     admin_client admin{access};
-    must(application_support::rescale_actor(admin, name_, {count}));
+    must(operations::rescale_actor(admin, name_, {count}));
     note("rescaled");
     partitions_ = count;
     is_rescaling_ = false;

@@ -1,7 +1,7 @@
 #define CAF_SUITE progress
 #include "caf/test/unit_test.hpp"
 
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/meter.hpp"
 
@@ -111,7 +111,7 @@ CAF_TEST(a stopping instance fires no timer that an added partition may cancel) 
     writer.send("in", {.key = key_at(1, 1), .value = "delete", .partition = 1});
     cluster.advance(1'500ms);
     cluster.write("in", {{key_at(0, 0), "record"}});
-    CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {2}));
+    CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {2}));
     cluster.advance(5s);
     CAF_CHECK_EQUAL(cluster.contents("out"), lines{key_at(0, 0) + "=record"});
   }
@@ -126,7 +126,7 @@ CAF_TEST(the watermark waits for the backlog of a rescale that holds the first w
   cluster.write("in", {{key_at(0, 1), "window"}});
   cluster.advance(13s);
   cluster.write("in", {{key_at(1, 1), "window"}});
-  CAF_REQUIRE(application_support::rescale_actor(cluster.admin, "a", {3}));
+  CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {3}));
   cluster.place([](auto& actor) { actor.paused = false; });
   cluster.advance(20s);
   CAF_CHECK_EQUAL(windowed(cluster), 2);

@@ -2,8 +2,8 @@
 #define CAF_SUITE progress_status
 #include "caf/test/unit_test.hpp"
 
-#include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/cluster_status.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metrics/text.hpp"
@@ -137,7 +137,7 @@ CAF_TEST(every kind of dead letter is reported until the replay) {
       cluster.write("in", {{"ada", kind}});
     CHECK_CONTAINS(kind + cluster.status_after(8s), kind + "actor a has dead letters");
     is_service_down = false;
-    CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, "a", false));
+    CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "a", false));
     CAF_CHECK_EQUAL(cluster.status_after(2s), "");
   }
 }
@@ -152,7 +152,7 @@ CAF_TEST(newer input waits for the backlog of a rescale however long that takes)
     staying += "s";
   cluster.write("in", {{staying, "wait"}, {key, "1"}, {key, "2"}});
   CAF_REQUIRE(cluster.reports("the service is down"));
-  CAF_CHECK_EQUAL(application_support::rescale_actor(cluster.admin, "a", {2}).value().backlog, 3);
+  CAF_CHECK_EQUAL(operations::rescale_actor(cluster.admin, "a", {2}).value().backlog, 3);
   cluster.write("in", {{key, "3"}});
   CHECK_CONTAINS(cluster.status_after(80s), "has a backlog from before its rescale (3)");
   CAF_CHECK(cluster.instances("a").at(0).stalled_input && !cluster.instances("a").at(1).stalled_input);

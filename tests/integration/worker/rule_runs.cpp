@@ -3,7 +3,7 @@
 #define CAF_SUITE rule_runs
 #include "caf/test/unit_test.hpp"
 
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "runtime/base/random.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/check_contains.hpp"
@@ -106,7 +106,7 @@ public:
     write_backlog();
     cluster_.advance(25s);
     if (type_.traits().is_entity)
-      CAF_REQUIRE(application_support::rescale_actor(cluster_.admin, "a", {5}));
+      CAF_REQUIRE(operations::rescale_actor(cluster_.admin, "a", {5}));
     outside.is_blocked = false;
     pause(false);
     restart_a_node();

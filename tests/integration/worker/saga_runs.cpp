@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/random.hpp"
 #include "tests/integration/worker/bank.hpp"
@@ -149,7 +149,7 @@ private:
 
   void rescale(const std::string& actor, std::int32_t instances) {
     interrupt_and_repeat(actor, [&](admin_client& admin) {
-      return application_support::rescale_actor(admin, actor, {instances}).map([](const auto&) {});
+      return operations::rescale_actor(admin, actor, {instances}).map([](const auto&) {});
     });
     resume(actor);
   }
@@ -158,7 +158,7 @@ private:
 
   void rename_transfers() {
     interrupt_and_repeat(transfers_, [&](admin_client& admin) {
-      const auto done = application_support::rename_actor(admin, "transfers", "payments");
+      const auto done = operations::rename_actor(admin, "transfers", "payments");
       return done || !admin_requests::find_actor(admin, "transfers") ? result<void>{} : done.map([](bool) {});
     });
     resume(transfers_ = "payments");

@@ -1,9 +1,9 @@
 #define CAF_SUITE sagas
 #include "caf/test/unit_test.hpp"
 
-#include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/bank.hpp"
 #include "tests/integration/worker/shop.hpp"
@@ -179,7 +179,7 @@ CAF_TEST(dead letters are sent back once and only to their actor) {
   cluster.write("in", {{"k", "bad"}, {"k", "good"}});
   CAF_REQUIRE(cluster.commits(2));
   auto replayed = [&](bool only_checks) {
-    return application_support::replay_dead_letters(cluster.admin, "a", only_checks).value().records["in"];
+    return operations::replay_dead_letters(cluster.admin, "a", only_checks).value().records["in"];
   };
   CAF_CHECK_EQUAL(replayed(true), 1U);
   CAF_CHECK_EQUAL(replayed(false), 1U);
@@ -205,25 +205,25 @@ CAF_TEST(a replayed letter counts once through renames and a reset) {
   CAF_REQUIRE(cluster.commits(1));
   is_fixed = true;
   auto count_after_replay = [&](const std::string& name) {
-    CAF_REQUIRE(application_support::replay_dead_letters(cluster.admin, name));
+    CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, name));
     cluster.advance(5s);
     return cluster.client().get<int>(name, "k").value().value_or(0);
   };
-  CAF_REQUIRE(application_support::rename_actor(cluster.admin, "a", "b"));
+  CAF_REQUIRE(operations::rename_actor(cluster.admin, "a", "b"));
   CAF_CHECK_EQUAL(count_after_replay("b"), 1);
   const admin_requests::start_point beginning{admin_requests::start_point::kind::beginning};
-  CAF_REQUIRE(admin_requests::reset_actor(cluster.admin,
-                                          admin_requests::plan_actor_reset(cluster.admin, "b", beginning).value()));
+  CAF_REQUIRE(
+      operations::reset_actor(cluster.admin, operations::plan_actor_reset(cluster.admin, "b", beginning).value()));
   CAF_CHECK_EQUAL(count_after_replay("b"), 1);
   CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
-  CAF_REQUIRE(application_support::rename_actor(cluster.admin, "b", "a"));
+  CAF_REQUIRE(operations::rename_actor(cluster.admin, "b", "a"));
   CAF_CHECK_EQUAL(count_after_replay("a"), 1);
   is_fixed = false;
   cluster.write("in", {{"k", ""}});
   CAF_REQUIRE(cluster.run_until([&] { return cluster.records("dead").size() == 2; }));
   is_fixed = true;
-  CAF_REQUIRE(admin_requests::reset_actor(cluster.admin,
-                                          admin_requests::plan_actor_reset(cluster.admin, "a", beginning).value()));
+  CAF_REQUIRE(
+      operations::reset_actor(cluster.admin, operations::plan_actor_reset(cluster.admin, "a", beginning).value()));
   CAF_CHECK_EQUAL(count_after_replay("a"), 2);
 }
 

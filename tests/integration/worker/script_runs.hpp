@@ -1,11 +1,11 @@
 // Runs a script_scenario live, as a backlog of hours, and through the steps of `troupe try`.
 #pragma once
 
-#include "actors/application/actor_replay.hpp"
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/actor_windows.hpp"
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/builtin/lua/lua_actor.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "cli/try/local_topology.hpp"
 #include "tests/integration/worker/script_scenario.hpp"
 
@@ -158,7 +158,7 @@ private:
       if (actor.name == "price")
         cluster_.define(actor);
     cluster_.advance(std::chrono::seconds{1});
-    require(application_support::replay_dead_letters(admin_, "price"));
+    require(operations::replay_dead_letters(admin_, "price"));
     require(application_support::await_actors(admin_, {}, patience_ms));
   }
 

@@ -4,10 +4,10 @@
 #define CAF_SUITE topology_runs
 #include "caf/test/unit_test.hpp"
 
-#include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_wait.hpp"
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/echo_service.hpp"
@@ -105,9 +105,9 @@ public:
       return found;
     note("rebuild");
     earlier_results_ = cluster_.records("out").size();
-    require(admin_requests::plan_actor_reset(admin_, actors_.back().name,
-                                             admin_requests::start_point{admin_requests::start_point::kind::beginning})
-                .and_then([this](const auto& plan) { return admin_requests::reset_actor(admin_, plan); }));
+    require(operations::plan_actor_reset(admin_, actors_.back().name,
+                                         admin_requests::start_point{admin_requests::start_point::kind::beginning})
+                .and_then([this](const auto& plan) { return operations::reset_actor(admin_, plan); }));
     return settle();
   }
 
@@ -251,7 +251,7 @@ private:
       return wait(done, limit);
     };
     admin_client admin{access};
-    require(application_support::rescale_actor(admin, actor.name, {count}));
+    require(operations::rescale_actor(admin, actor.name, {count}));
     for (const auto& topic : actor.inputs)
       partitions_[topic] = count;
     if (count < 6 && random_.one_in(3)) {
@@ -263,7 +263,7 @@ private:
   void rename() {
     auto& name = any_actor().name;
     note("rename " + name);
-    require(application_support::rename_actor(admin_, name, name + "x"));
+    require(operations::rename_actor(admin_, name, name + "x"));
     name += "x";
   }
 

@@ -1,6 +1,6 @@
 #include "tests/simulation/disasters/recovery.hpp"
 
-#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 #include "actors/operations/election_preview.hpp"
 #include "runtime/recovery/markers.hpp"
 #include "runtime/wire/raft_voters.hpp"
@@ -170,8 +170,8 @@ void abort_hanging_transactions(driver& runs, site& at) {
 void reset_placed_actor(driver& runs, site& at) {
   if (at.image().actors().contains(actor_name))
     runs.await_admin(at, "the reset of the actor", [&](admin_client& admin) {
-      return admin_requests::plan_actor_reset(admin, actor_name, admin_requests::start_point{})
-          .and_then([&](const admin_requests::actor_reset& plan) {
+      return operations::plan_actor_reset(admin, actor_name, admin_requests::start_point{})
+          .and_then([&](const operations::actor_reset& plan) {
             for (const auto& [partition, from] : plan.offsets.value().at(at.drawn.topic_of(workload::input).name))
               runs.actor_resets.emplace(partition.value(), from.value());
             return reset_actor(admin, plan);

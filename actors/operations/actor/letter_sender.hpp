@@ -1,12 +1,12 @@
 // Sends dead letters back in bounded transactions, each of which also commits how far the replay has come.
 #pragma once
 
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/record_batch.hpp>
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 struct letter_copy {
   std::string topic{}; ///< empty: the letter is not sent back
@@ -28,4 +28,4 @@ struct letter_source {
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options);
 
-} // namespace troupe::application_support
+} // namespace troupe::operations

@@ -1,4 +1,4 @@
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
@@ -11,7 +11,7 @@
 #include "runtime/worker/intake/input_lanes.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 namespace {
 
@@ -56,7 +56,7 @@ private:
       return fail(std::move(existing));
     if (existing && !existing->paused)
       return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
-    auto state = read_committed_state(admin_, to_, !existing);
+    auto state = application_support::read_committed_state(admin_, to_, !existing);
     if (!state && state.error() != errc::not_found)
       return fail(std::move(state));
     auto commits = fetch_group_commits(admin_, to_, true);
@@ -78,22 +78,23 @@ private:
   result<void> check_new_repartition_topic(const metadata::actor_definition& actor) {
     const auto topic = metadata::repartition_topic(to_);
     auto exists = [this](const std::string& name) {
-      return partitions_of(topic_if_any(admin_, name).value_or(std::nullopt)) > 0;
+      return application_support::partitions_of(application_support::topic_if_any(admin_, name).value_or(std::nullopt))
+             > 0;
     };
     if (has_copy_ || worker::names_repartition_topic(actor) || !exists(metadata::repartition_topic(from_))
         || !exists(topic))
       return {};
-    auto content = repartition_content(admin_, topic);
+    auto content = application_support::repartition_content(admin_, topic);
     if (!content)
       return fail(std::move(content));
-    if (*content == topic_content::of_user)
+    if (*content == application_support::topic_content::of_user)
       return fail(errc::invalid_argument,
                   "the topic '" + topic + "' already has data: delete it, or choose another name");
     return {};
   }
 
   result<void> copy(const metadata::actor_definition& actor) {
-    auto state = read_committed_state(admin_, from_, true);
+    auto state = application_support::read_committed_state(admin_, from_, true);
     if (!state)
       return fail(std::move(state));
     if (has_copy_ && state->commits.empty()) // its deletion was interrupted, so the copy has the only offsets
@@ -103,7 +104,7 @@ private:
       return noted;
     const auto letters = take_letter_positions(actor.dead_letter_topic, commits);
     auto changelog = create_like(state->changelog, metadata::changelog_topic(to_));
-    atomic_write write{move_transaction(to_), {}, to_, {}};
+    application_support::atomic_write write{application_support::move_transaction(to_), {}, to_, {}};
     if (auto copied = changelog.and_then([&](const auto&) {
           return worker::names_repartition_topic(actor) ? result<void>{} : copy_repartitioned(commits, write);
         });
@@ -125,11 +126,11 @@ private:
       position.metadata = to_words(mark);
     }
     write.offsets = [commits, letters, changelog = *changelog](const auto& written) {
-      auto all = changelog ? with_marks(commits, *changelog, {}, written) : commits;
+      auto all = changelog ? application_support::with_marks(commits, *changelog, {}, written) : commits;
       all.insert(letters.begin(), letters.end());
       return all;
     };
-    return write_atomically(admin_, std::move(write));
+    return application_support::write_atomically(admin_, std::move(write));
   }
 
   /// The dead letters and the replayed copies that are written by now have the former name.
@@ -138,9 +139,11 @@ private:
     if (!actor.dead_letter_topic.empty())
       topics.push_back(actor.dead_letter_topic);
     for (const auto& topic : topics) {
-      auto ends = topic_if_any(admin_, topic).and_then([&](const optional_topic& found) {
-        return found ? admin_.list_offsets(topic, admin_client::latest) : admin_client::partition_offsets{};
-      });
+      auto ends =
+          application_support::topic_if_any(admin_, topic)
+              .and_then([&](const application_support::optional_topic& found) {
+                return found ? admin_.list_offsets(topic, admin_client::latest) : admin_client::partition_offsets{};
+              });
       if (!ends)
         return fail(std::move(ends));
       for (const auto& [partition, end] : *ends) {
@@ -164,8 +167,9 @@ private:
   }
 
   /// Replaces an earlier copy, because the old actor may have run since.
-  result<optional_topic> create_like(const optional_topic& original, const std::string& name) {
-    auto earlier = original ? topic_if_any(admin_, name) : optional_topic{};
+  result<application_support::optional_topic> create_like(const application_support::optional_topic& original,
+                                                          const std::string& name) {
+    auto earlier = original ? application_support::topic_if_any(admin_, name) : application_support::optional_topic{};
     if (!original || !earlier)
       return earlier;
     auto settings = admin_requests::settings_of_topic(admin_, *original);
@@ -176,21 +180,24 @@ private:
       return admin_.await_topic(name).map([&](const auto& topic) { return !*earlier || topic.id != (*earlier)->id; });
     };
     return (*earlier ? admin_.delete_topic(name) : result<void>{})
-        .and_then([&] { return ensure_topic(admin_, *settings); })
-        .and_then([&] { return await_condition(admin_, "topic '" + name + "' is created again", is_replaced); })
-        .and_then([&] { return topic_if_any(admin_, name); });
+        .and_then([&] { return application_support::ensure_topic(admin_, *settings); })
+        .and_then([&] {
+          return application_support::await_condition(admin_, "topic '" + name + "' is created again", is_replaced);
+        })
+        .and_then([&] { return application_support::topic_if_any(admin_, name); });
   }
 
   /// The records that were forwarded and are not handled yet.
-  result<void> copy_repartitioned(client::offset_map& commits, atomic_write& write) {
+  result<void> copy_repartitioned(client::offset_map& commits, application_support::atomic_write& write) {
     const auto old_topic = metadata::repartition_topic(from_);
     const auto new_topic = metadata::repartition_topic(to_);
-    auto created =
-        topic_if_any(admin_, old_topic).and_then([&](const auto& found) { return create_like(found, new_topic); });
+    auto created = application_support::topic_if_any(admin_, old_topic).and_then([&](const auto& found) {
+      return create_like(found, new_topic);
+    });
     if (!created || !*created)
       return created.map([](const auto&) {});
     write.new_topics.push_back(**created);
-    auto ends = settled_ends(admin_, old_topic);
+    auto ends = application_support::settled_ends(admin_, old_topic);
     if (!ends)
       return fail(std::move(ends));
     for (const auto& [partition, end] : *ends) {
@@ -204,8 +211,8 @@ private:
         write.records[new_topic].push_back(
             worker::to_record({one.key, one.value, one.headers(), one.timestamp.value(), number}));
       };
-      if (auto read = read_committed_records(admin_, {old_topic, partition},
-                                             handled ? handled.mapped().next : offset{0}, end, add);
+      if (auto read = application_support::read_committed_records(
+              admin_, {old_topic, partition}, handled ? handled.mapped().next : offset{0}, end, add);
           !read)
         return read;
       if (before_cut > 0)
@@ -230,4 +237,4 @@ result<bool> rename_actor(admin_client& admin, const std::string& from, const st
   });
 }
 
-} // namespace troupe::application_support
+} // namespace troupe::operations

@@ -1,4 +1,4 @@
-#include "actors/application/actor_moves.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/poll_timer.hpp"
@@ -9,7 +9,7 @@
 #include "runtime/worker/intake/rescale_cuts.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 namespace {
 
@@ -30,7 +30,7 @@ result<void> grow_topic(admin_client& admin, const std::string& name, std::int32
   });
   if (!grown)
     return fail(grown.error().code, "cannot add partitions to topic '" + name + "': " + grown.error().detail);
-  return await_condition(admin, "topic '" + name + "' has its new partitions", has_all);
+  return application_support::await_condition(admin, "topic '" + name + "' has its new partitions", has_all);
 }
 
 client::group_offset unread_position() {
@@ -132,11 +132,11 @@ private:
   result<void> await_upstream() {
     constexpr std::int64_t upstream_patience_ms = 600'000;
     return admin_requests::list_actors(admin_).and_then([this](const admin_requests::actors_by_name& actors) {
-      auto earlier = with_upstream(actors, {name_});
+      auto earlier = application_support::with_upstream(actors, {name_});
       std::erase(earlier, name_);
       return earlier.empty() || !actors.at(name_).wait_for_upstream
                  ? result<void>{}
-                 : await_actors(admin_, earlier, upstream_patience_ms).map([](const auto&) {});
+                 : application_support::await_actors(admin_, earlier, upstream_patience_ms).map([](const auto&) {});
     });
   }
 
@@ -160,7 +160,7 @@ private:
       auto topic = admin_.describe_topic(name);
       if (!topic)
         return fail(std::move(topic));
-      counts[name] = partitions_of(*topic);
+      counts[name] = application_support::partitions_of(*topic);
     }
     const auto largest = *std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
     if (choices_.instances == 0)
@@ -178,7 +178,7 @@ private:
     has_lanes_ = true;
     // A cluster at a lower level may run the actor without lanes, and would misread the stages that are written for
     // them.
-    auto is_served = has_metadata_level(admin_, metadata::metadata_level::lowest_served);
+    auto is_served = application_support::has_metadata_level(admin_, metadata::metadata_level::lowest_served);
     if (!is_served)
       return fail(std::move(is_served));
     if (!*is_served)
@@ -204,14 +204,15 @@ private:
   }
 
   result<void> plan(bool is_stopped) {
-    auto repartition = topic_if_any(admin_, repartition_);
+    auto repartition = application_support::topic_if_any(admin_, repartition_);
     if (!repartition)
       return fail(std::move(repartition));
-    choices_.former_instances = partitions_of(*repartition);
-    auto state = read_committed_state(admin_, name_, is_stopped);
+    choices_.former_instances = application_support::partitions_of(*repartition);
+    auto state = application_support::read_committed_state(admin_, name_, is_stopped);
     if (state && !state->changelog)
       return fail(errc::not_found, "its changelog was deleted");
-    auto planned = state.and_then([this](const committed_state& found) { return plan_rescale(found.rows, choices_); });
+    auto planned = state.and_then(
+        [this](const application_support::committed_state& found) { return plan_rescale(found.rows, choices_); });
     if (!planned)
       return fail(std::move(planned));
     state_ = std::move(*state);
@@ -230,7 +231,7 @@ private:
     has_begun_ = true;
     const auto& changelog = *state_.changelog;
     const auto replicas = static_cast<std::int16_t>(changelog.partitions.at(0).replicas.size());
-    auto done = ensure_topic(admin_, {repartition_, 1, replicas, worker::repartition_configs()});
+    auto done = application_support::ensure_topic(admin_, {repartition_, 1, replicas, worker::repartition_configs()});
     done = done.and_then([&] { return grow_topic(admin_, changelog.name, choices_.instances); });
     for (const auto& topic : growing_)
       done = done.and_then([&] { return admin_.list_offsets(topic, admin_client::latest); })
@@ -267,16 +268,18 @@ private:
     else if (has_lanes_ && has_forwarded_stage(*commits))
       add_merging_stage(*commits, choices_.former_instances);
     share_held_work(*commits);
-    atomic_write write{move_transaction(name_),
-                       {},
-                       name_,
-                       [commits = std::move(*commits), changelog = *state_.changelog, ends = state_.ends](
-                           const auto& written) { return with_marks(commits, changelog, ends, written); }};
+    application_support::atomic_write write{
+        application_support::move_transaction(name_),
+        {},
+        name_,
+        [commits = std::move(*commits), changelog = *state_.changelog, ends = state_.ends](const auto& written) {
+          return application_support::with_marks(commits, changelog, ends, written);
+        }};
     write.expected_offsets = state_.commits;
     write.new_topics.push_back(*state_.changelog);
     write.new_topics.back().partitions.resize(static_cast<std::size_t>(choices_.instances));
     write.records[state_.changelog->name] = std::move(records);
-    return write_atomically(admin_, std::move(write));
+    return application_support::write_atomically(admin_, std::move(write));
   }
 
   /// A new instance gets a commit too, or it would report state without offsets.
@@ -338,7 +341,7 @@ private:
       if (one.key)
         finder.add(one.offset, *one.key);
     };
-    return read_committed_records(admin_, input, from, stable_end, add).map([&] {
+    return application_support::read_committed_records(admin_, input, from, stable_end, add).map([&] {
       if (former_ends.empty())
         return finder.cut().value_or(end);
       return finder.has_other_partitioner() ? from : finder.cut().value_or(std::max(from, stable_end));
@@ -352,7 +355,7 @@ private:
   std::string repartition_ = metadata::repartition_topic(name_);
   std::vector<std::string> inputs_;
   std::vector<std::string> growing_;
-  committed_state state_;
+  application_support::committed_state state_;
   std::vector<worker::changelog_write> writes_;
   rescale_report report_;
   bool has_lanes_ = false; ///< whether its instances merge forwarded records by time
@@ -366,4 +369,4 @@ result<rescale_report> rescale_actor(admin_client& admin, const std::string& nam
   return actor_rescale{admin, name, std::move(choices), std::move(former_ends)}.run(only_checks);
 }
 
-} // namespace troupe::application_support
+} // namespace troupe::operations

@@ -6,7 +6,7 @@
 #include <troupe/admin.hpp>
 #include <troupe/record_batch.hpp>
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 struct replay_report {
   std::map<std::string, std::size_t> records{}; ///< by topic
@@ -43,4 +43,4 @@ result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::a
 /// Likewise, whether a share group has any.
 result<bool> has_waiting_letters(admin_client& admin, const std::string& group);
 
-} // namespace troupe::application_support
+} // namespace troupe::operations

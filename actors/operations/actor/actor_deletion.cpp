@@ -1,4 +1,4 @@
-#include "actors/operations/actor_deletion.hpp"
+#include "actors/operations/actor/actor_deletion.hpp"
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
@@ -104,7 +104,7 @@ bool has_orphaned_forwards(admin_client& admin, const std::string& actor) {
                 == application_support::topic_content::of_actor;
 }
 
-void identify_changelog(admin_client& admin, bool may_keep_state, admin_requests::actor_reset& plan) {
+void identify_changelog(admin_client& admin, bool may_keep_state, actor_reset& plan) {
   const auto topic = plan.changelog->name;
   const auto is_users = is_users_changelog(admin, plan.name, may_keep_state);
   if (!is_users) { // a reset needs neither Read on the changelog nor a leader for it
@@ -117,7 +117,7 @@ void identify_changelog(admin_client& admin, bool may_keep_state, admin_requests
   }
 }
 
-void identify_repartition(admin_client& admin, admin_requests::actor_reset& plan) {
+void identify_repartition(admin_client& admin, actor_reset& plan) {
   const auto topic = metadata::repartition_topic(plan.name);
   plan.has_users_repartition = is_users_repartition(admin, plan.name);
   plan.has_orphaned_forwards = !plan.has_users_repartition && has_orphaned_forwards(admin, plan.name);
@@ -187,7 +187,7 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
       });
 }
 
-admin_requests::actor_reset identify_state(admin_client& admin, admin_requests::actor_reset plan, bool may_keep_state) {
+actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state) {
   if (plan.changelog)
     identify_changelog(admin, may_keep_state, plan);
   if (plan.offsets && !plan.is_queue)

@@ -1,7 +1,7 @@
 // Deletes one actor, with or without its state, and tells that state from a user's topic of the same name.
 #pragma once
 
-#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/operations/actor/actor_reset.hpp"
 
 namespace troupe::operations {
 
@@ -22,6 +22,6 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
 
 /// Corrects a reset where the actor's commits mislead. It spares a user's NAME-changelog or NAME-repartition, and
 /// includes the actor's own repartition topic. `may_keep_state` is false if the actor's type is known to keep no state.
-admin_requests::actor_reset identify_state(admin_client& admin, admin_requests::actor_reset plan, bool may_keep_state);
+actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state);
 
 } // namespace troupe::operations

@@ -1,4 +1,4 @@
-#include "actors/application/letter_sender.hpp"
+#include "actors/operations/actor/letter_sender.hpp"
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/bulk_records.hpp"
@@ -8,7 +8,7 @@
 #include "runtime/security/crypto.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 namespace {
 
@@ -89,8 +89,8 @@ public:
       return fail(errc::invalid_argument, "too many different selections are stored for " + letters_.to_string()
                                               + "; first send the older letters back, without --key and --where");
     while (from < end_ && !run_.is_over()) {
-      const auto next = read_committed_chunk(run_.admin, letters_, from, end_, replay_chunk_bytes)
-                            .and_then([this](const batch_chunk& chunk) { return replay(chunk); });
+      const auto next = application_support::read_committed_chunk(run_.admin, letters_, from, end_, replay_chunk_bytes)
+                            .and_then([this](const application_support::batch_chunk& chunk) { return replay(chunk); });
       if (!next)
         return tl::unexpected{next.error()};
       from = *next;
@@ -102,7 +102,7 @@ private:
   using pending_copy = std::pair<offset, letter_copy>;
 
   /// One transaction. Returns where the next one begins.
-  result<offset> replay(const batch_chunk& chunk) {
+  result<offset> replay(const application_support::batch_chunk& chunk) {
     auto next = chunk.next;
     for (const auto& batch : chunk.batches)
       for (auto letter = batch.begin(); letter != batch.end() && letter->offset < next; ++letter)
@@ -175,8 +175,8 @@ private:
   }
 
   result<void> write(std::span<const pending_copy> copies, offset next) {
-    atomic_write transaction{run_.source.transactional_id, {}, run_.source.position_group, {},
-                             {{letters_, committed_}},     {}, replay_transaction_timeout};
+    application_support::atomic_write transaction{run_.source.transactional_id, {}, run_.source.position_group, {},
+                                                  {{letters_, committed_}},     {}, replay_transaction_timeout};
     auto progress = progress_;
     for (const auto& [at, copy] : copies) {
       if (!run_.options.skips)
@@ -189,7 +189,7 @@ private:
     if (position.next < end_)
       position.metadata = to_words(mark_) + to_words(progress);
     transaction.offsets = [all = client::offset_map{{letters_, position}}](const auto&) { return all; };
-    return write_atomically(run_.admin, std::move(transaction)).map([&] {
+    return application_support::write_atomically(run_.admin, std::move(transaction)).map([&] {
       committed_ = position;
       progress_ = progress;
     });
@@ -212,9 +212,8 @@ private:
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options) {
   auto commits =
-      (options.only_checks ? result<void>{} : abort_earlier_write(admin, source.transactional_id)).and_then([&] {
-        return fetch_group_commits(admin, source.position_group, false);
-      });
+      (options.only_checks ? result<void>{} : application_support::abort_earlier_write(admin, source.transactional_id))
+          .and_then([&] { return fetch_group_commits(admin, source.position_group, false); });
   auto ends =
       commits.and_then([&](const auto&) { return admin.list_offsets(source.topic, admin_client::latest, true); });
   auto starts = ends.and_then([&](const auto&) { return admin.list_offsets(source.topic, admin_client::earliest); });
@@ -234,4 +233,4 @@ result<replay_report> send_letters(admin_client& admin, const letter_source& sou
   return std::move(run.report);
 }
 
-} // namespace troupe::application_support
+} // namespace troupe::operations

@@ -1,8 +1,8 @@
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
-#include "actors/application/letter_sender.hpp"
+#include "actors/operations/actor/letter_sender.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
@@ -12,7 +12,7 @@
 
 #include <troupe/task.hpp>
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 namespace {
 
@@ -160,7 +160,7 @@ struct queue_replay {
     if (at < (*starts)[origin.partition] || at >= (*ends)[origin.partition])
       return copy;
     auto take = [&](const client::received_record& job) { copy = copy_job(origin, job); };
-    return read_committed_records(admin, origin, at, at + 1, take).map([&] { return copy; });
+    return application_support::read_committed_records(admin, origin, at, at + 1, take).map([&] { return copy; });
   }
 };
 
@@ -215,4 +215,4 @@ result<replay_report> replay_dead_letters(admin_client& admin, const std::string
   });
 }
 
-} // namespace troupe::application_support
+} // namespace troupe::operations

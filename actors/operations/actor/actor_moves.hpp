@@ -6,7 +6,7 @@
 
 #include <troupe/admin.hpp>
 
-namespace troupe::application_support {
+namespace troupe::operations {
 
 struct rescale_report {
   std::int32_t instances_before = 0;
@@ -26,4 +26,4 @@ result<rescale_report> rescale_actor(admin_client& admin, const std::string& nam
 /// The old changelog and repartition topic stay. Returns whether the actor stays paused.
 result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to, bool is_dry_run = false);
 
-} // namespace troupe::application_support
+} // namespace troupe::operations
