@@ -4,6 +4,7 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 #include "runtime/worker/progress/actor_stages.hpp"
 
@@ -72,7 +73,9 @@ private:
     if (const auto current = admin_requests::find_actor(admin_, actor_.name);
         current ? current->paused : current.error() == errc::not_found)
       return current ? "it is paused until `troupe actor resume " + actor_.name + "`" : "it was deleted";
-    for (const auto& node : admin_requests::list_workers(admin_).value_or(std::vector<worker::node_report>{}))
+    for (const auto& node : admin_requests::list_workers(admin_)
+                                .map(worker::with_record_text)
+                                .value_or(std::vector<worker::node_report>{}))
       for (const auto& one : node.instances)
         if (one.actor == actor_.name
             && (one.state == worker::instance_state::failed || one.needs_operator || one.is_state_lost

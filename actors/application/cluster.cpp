@@ -7,6 +7,7 @@
 #include "actors/worker/placement/placed_actor.hpp"
 #include "runtime/base/option_check.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 
 #include <troupe/remote_cluster.hpp>
 #include <troupe/share_types.hpp>
@@ -139,7 +140,13 @@ struct detail::job_state {
 
 result<void> job::wait(std::chrono::milliseconds timeout) const { return state_->wait(timeout); }
 result<void> job::stop() const { return state_->stop(); }
-std::vector<instance_status> job::status() const { return state_->statuses->list(); }
+
+std::vector<instance_status> job::status() const {
+  auto all = state_->statuses->list();
+  for (auto& status : all)
+    worker::reveal_record_text(status);
+  return all;
+}
 
 result<void> job::run_until_signal() const {
   got_stop_signal = false;

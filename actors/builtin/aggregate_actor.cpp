@@ -159,8 +159,8 @@ private:
                     describe(record.get(field)) + " is more than an hour ahead of the clock; check options.time_zone");
     if (time_ms < plausible_time_min_ms && !std::exchange(has_seen_early_time_, true)
         && !context_.option("time_format"))
-      context_.warn("the time " + describe(record.get(field))
-                    + " is in January 1970; if that is wrong, set options.time_format");
+      context_.warn("the time in the field '" + field.name
+                    + "' is in January 1970; if that is wrong, set options.time_format");
   }
 
   void send_result(context& in, std::string_view group, std::string_view value) const {

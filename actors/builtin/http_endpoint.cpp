@@ -2,6 +2,7 @@
 
 #include "actors/builtin/credential_file.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/base/secrets.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
@@ -22,9 +23,11 @@ struct permitted_request {
   permitted_request(const http_endpoint& to, const node_permissions& node) {
     const auto& url = request.url = to.url_file.empty() ? to.url : read_secret(node, to.url_file);
     if (const auto problem = url_problem(to, node); !problem.empty())
-      throw std::runtime_error{"cannot call " + printable(to.url_file.empty() ? url : "the URL in " + to.url_file)
+      throw std::runtime_error{"cannot call "
+                               + printable(to.url_file.empty() ? without_credentials(url) : "the URL in " + to.url_file)
                                + ": " + problem};
     request.method = to.method;
+    note_secrets_of_options(to);
     if (!to.ca_file.empty())
       request.security.ca_pem = read_credential(node.directories, to.ca_file);
     if (!to.token_file.empty()) {
@@ -37,6 +40,20 @@ struct permitted_request {
       read_headers(node, to.headers_file);
     if (!to.signing_secret_file.empty())
       read_signing_keys(node, to.signing_secret_file);
+  }
+
+  /// A service may repeat them in an error. Hiding a short value, such as "1", would only garble that.
+  void note_secrets_of_options(const http_endpoint& to) {
+    constexpr std::size_t secret_min_bytes = 6;
+    std::vector<std::string_view> values;
+    for (const auto& [name, value] : to.headers.fixed())
+      values.emplace_back(value);
+    if (const auto query = to.url.find('?'); query != to.url.npos)
+      for (const auto parameter : strings::split(std::string_view{to.url}.substr(query + 1), '&'))
+        values.push_back(parameter.substr(parameter.find('=') + 1));
+    for (const auto value : values)
+      if (value.size() >= secret_min_bytes)
+        secrets.emplace_back(value);
   }
 
   std::string read_secret(const node_permissions& node, const std::string& path) {

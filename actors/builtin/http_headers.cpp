@@ -27,12 +27,13 @@ http_headers::http_headers(option_reader& read) : forwarded_(read.list("forward_
 }
 
 void http_headers::add_fixed(option_reader& read, const std::string& key, const std::string& line) {
-  if (auto header = parse_header_line(line); !header)
-    read.reject(key, "is invalid: " + header.error().detail);
-  else if (RE2::FullMatch(header->first, "(?i)(proxy-)?authorization|cookie|.*(api-?key|token|secret)"))
-    read.reject(key, "would show a secret in listings: put " + header->first + " into a headers_file");
-  else
-    fixed_.push_back(std::move(*header));
+  auto header = parse_header_line(line);
+  if (!header)
+    return read.reject(key, "is invalid: " + header.error().detail);
+  // A node of 0.9.0 refuses to run the actor with these names, and lists their values.
+  if (RE2::FullMatch(header->first, "(?i)(proxy-)?authorization|cookie|.*(api-?key|token|secret)"))
+    read.since(metadata_level::masked_headers, {key});
+  fixed_.push_back(std::move(*header));
 }
 
 std::vector<std::string> http_headers::lines(header_list own, const posted_record& posted) const {

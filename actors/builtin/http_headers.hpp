@@ -14,6 +14,8 @@ public:
   /// The lines for libcurl: `own`, then the fixed headers, then the forwarded ones. Only the first of a name counts.
   std::vector<std::string> lines(header_list own, const posted_record& posted) const;
 
+  const header_list& fixed() const noexcept { return fixed_; }
+
 private:
   void add_fixed(option_reader& read, const std::string& key, const std::string& line);
 

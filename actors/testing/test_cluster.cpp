@@ -9,6 +9,7 @@
 #include "actors/testing/virtual_runtime.hpp"
 #include "config/topology.hpp"
 #include "runtime/wire/alter_configs.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
 
 #include <list>
@@ -233,7 +234,7 @@ std::vector<placed_instance> test_cluster::reported(std::string_view actor,
   std::vector<placed_instance> all;
   for (const auto& one : parts_->hosts)
     if (const auto* access = one.process.access())
-      for (const auto& report : access->sessions.workers->reports())
+      for (const auto& report : worker::with_record_text(access->sessions.workers->reports()))
         for (const auto& instance : report.*kind)
           if (report.node == one.options.node_id && instance.actor == actor)
             all.push_back({instance, report.name});

@@ -19,10 +19,13 @@ std::string redacted_text(std::string text) {
   return without_credentials(std::move(text));
 }
 
+/// A bundle goes to others, whatever its author may read. Nodes of 0.9.0 also quote records in their events.
+bool is_text_of_actor(std::string_view key) { return key == "last_error" || key == "call_error" || key == "why"; }
+
 void redact_json(json& value, const std::string& key) {
   if (auto* text = value.get_ptr<std::string*>(); text && !text->empty())
-    *text = (is_secret_key(key) && !key.starts_with("confluent.key.")) || key == "last_error" || key == "why"
-                ? "(hidden)"
+    *text = (is_secret_key(key) && !key.starts_with("confluent.key.")) || is_text_of_actor(key)
+                ? std::string{hidden_text}
                 : redacted_text(*text);
   if (!value.is_structured())
     return;

@@ -17,8 +17,10 @@
 #include "cli/topology/close_windows_command.hpp"
 #include "cli/topology/open_calls_command.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/topology/builtin_plan.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 
 #include <ostream>
 
@@ -140,7 +142,8 @@ std::string instance_notes(const json& instances) {
 
 int show_actors(const actor_arguments& arguments, const streams& to, admin_client& admin) {
   auto actors = admin_requests::list_actors(admin);
-  auto workers = actors.and_then([&](auto&) { return admin_requests::list_workers(admin); });
+  auto workers =
+      actors.and_then([&](auto&) { return admin_requests::list_workers(admin); }).map(worker::with_record_text);
   if (!workers)
     return report(to, workers.error());
   auto all = json::array();
@@ -155,7 +158,8 @@ int show_actors(const actor_arguments& arguments, const streams& to, admin_clien
 
 int show_actor(const actor_arguments& arguments, const streams& to, admin_client& admin) {
   auto actor = admin_requests::find_actor(admin, arguments.name);
-  auto workers = actor.and_then([&](auto&) { return admin_requests::list_workers(admin); });
+  auto workers =
+      actor.and_then([&](auto&) { return admin_requests::list_workers(admin); }).map(worker::with_record_text);
   if (!workers)
     return report(to, workers.error());
   auto status = actor_status(admin, *actor, *workers);
@@ -168,7 +172,7 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   const auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
   status["problems"] = problems;
   text_table configs;
-  for (auto& [key, value] : to_configs(*actor))
+  for (auto& [key, value] : masked_configs(*actor))
     if (!topology::is_script_text(key) || actor->type != "lua")
       configs.row({key, value});
     else

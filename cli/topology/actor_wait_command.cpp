@@ -5,6 +5,7 @@
 #include "actors/operations/moment.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 
 namespace troupe::command {
 
@@ -26,7 +27,7 @@ public:
   void check(const metadata::actor_definition& actor) {
     if (operations::monotonic_ms() < due_ms_)
       return;
-    if (const auto workers = admin_requests::list_workers(impatient_)) {
+    if (const auto workers = admin_requests::list_workers(impatient_).map(worker::with_record_text)) {
       const auto found = operations::actor_obstacles(actor, *workers, operations::describe_full_disks(impatient_));
       for (const auto& one : found)
         if (std::ranges::count(reported_, one) == 0)

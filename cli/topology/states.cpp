@@ -3,6 +3,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/masked_options.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "config/node/broker_settings.hpp"
 
@@ -156,8 +157,20 @@ struct cluster_state_reader {
   }
 
   result<void> read_actors() {
-    return admin_requests::list_actors(admin).map(
-        [&](admin_requests::actors_by_name actors) { state.actors = std::move(actors); });
+    auto actors = admin_requests::list_actors(admin);
+    if (!actors)
+      return fail(std::move(actors));
+    for (const auto& [name, declared] : desired.actors) {
+      auto listed = actors->find(name);
+      if (listed == actors->end() && desired.former_names.contains(name))
+        listed = actors->find(desired.former_names.at(name));
+      if (listed == actors->end())
+        continue;
+      if (auto unmasked = admin_requests::unmask_known_options(admin, listed->second, declared); !unmasked)
+        return unmasked;
+    }
+    state.actors = std::move(*actors);
+    return {};
   }
 
   result<void> read_groups() {

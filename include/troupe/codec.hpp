@@ -27,8 +27,14 @@ namespace troupe {
 /// The bytes are not a value of the requested type.
 class decode_error : public std::runtime_error {
 public:
-  /// The message names the expected format and quotes the start of `data`.
+  /// The message names the expected format and quotes the start of `data`. A node's log and `troupe status` show only
+  /// `expected`, so that must not quote the data.
   decode_error(std::string_view expected, std::string_view data, std::string_view reason = {});
+
+  const std::string& expected() const noexcept { return expected_; }
+
+private:
+  std::string expected_;
 };
 
 template <class T>

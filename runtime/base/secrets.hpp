@@ -14,15 +14,10 @@ inline bool is_secret_key(std::string_view key) {
   return std::ranges::any_of(words, [key](const char* word) { return key.find(word) != std::string_view::npos; });
 }
 
-/// Hides the user and password of each URL in a list. Other text is unchanged.
-inline std::string without_credentials(std::string url) {
-  constexpr std::string_view separator = "://";
-  for (auto begin = url.find(separator); begin != std::string::npos; begin = url.find(separator, begin)) {
-    begin += separator.size();
-    if (auto at = url.rfind('@', url.find_first_of("/?#", begin)); at != std::string::npos && at >= begin)
-      url.replace(begin, at - begin, "(hidden)");
-  }
-  return url;
-}
+/// Stands for a secret.
+constexpr std::string_view hidden_text = "(hidden)";
+
+/// Hides the user, the password and the query of each URL in a text. Doing that twice changes nothing more.
+std::string without_credentials(std::string text);
 
 } // namespace troupe

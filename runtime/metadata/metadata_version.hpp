@@ -29,6 +29,7 @@ enum class metadata_level : std::int16_t {
   script_secrets = 15,    ///< scripts have options.secret_files
 
   recorded_owners = 16, ///< topics, users, ACLs and quotas have an owner
+  masked_headers = 16,  ///< listings mask the headers of actors, so these may have any name
   latest = 16,
 };
 

@@ -1,6 +1,7 @@
 #include "runtime/topology/actor_status.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/own_type.hpp"
 
 #include <algorithm>
@@ -226,7 +227,7 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
           {"lag", lags ? json(total_lag) : json()},
           {"restarts", restarts},
           {"last_error", last_error},
-          {"configs", to_configs(actor)},
+          {"configs", masked_configs(actor)},
           {"instances", rows},
           {"standbys", standby_rows(actor.name, workers)}};
 }

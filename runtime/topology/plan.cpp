@@ -1,5 +1,6 @@
 #include "runtime/topology/plan.hpp"
 
+#include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/topology/builtin_plan.hpp"
@@ -35,9 +36,11 @@ std::vector<std::string> actor_details(const config_map& before, const config_ch
   std::vector<std::string> details;
   for (const auto& [key, value] : changes) {
     const std::string by_default{metadata::find_actor_option(key)->default_value};
-    const auto from = value_in(before, key, by_default);
-    const auto to = value.value_or(by_default);
-    if (is_builtin && is_script_text(key)) {
+    const auto from = metadata::masked_value(key, value_in(before, key, by_default));
+    const auto to = metadata::masked_value(key, value.value_or(by_default));
+    if (from == to && metadata::is_masked(key, to)) {
+      details.push_back(key + ": a hidden value changes");
+    } else if (is_builtin && is_script_text(key)) {
       details.push_back(key + ':');
       for (const auto& line : line_diff(from, to))
         details.push_back("  " + line);

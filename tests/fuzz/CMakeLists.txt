@@ -20,6 +20,7 @@ function(troupe_fuzz name)
 endfunction()
 
 troupe_fuzz(printable_text ROOMS runtime/base)
+troupe_fuzz(actor_secrets ROOMS runtime/metadata)
 troupe_fuzz(cluster_lineage ROOMS runtime/base)
 troupe_fuzz(json_schema ROOMS runtime/schema)
 troupe_fuzz(avro_schema ROOMS runtime/schema)

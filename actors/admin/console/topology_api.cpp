@@ -5,6 +5,7 @@
 #include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "runtime/topology/actor_status.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 
 #include <set>
 
@@ -69,7 +70,7 @@ json letters_to_replay(api_call& call, const metadata::actor_definition& actor) 
 
 result<json> get_actor(api_call& call) {
   return admin_requests::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
-    return admin_requests::list_workers(call.admin).map([&](const auto& workers) {
+    return admin_requests::list_workers(call.admin).map(worker::with_record_text).map([&](const auto& workers) {
       auto out =
           actor_json(call, actor, workers, operations::actor_obstacles(actor, workers, full_disks_in(call.image())));
       out["letters_to_replay"] = out["lag"].is_null() ? json() : letters_to_replay(call, actor);
@@ -86,7 +87,8 @@ result<json> get_topology(api_call& call) {
            {"omitted", 0}};
   std::set<std::string> topics;
   auto actors = admin_requests::list_actors(call.admin);
-  auto workers = actors.and_then([&](const auto&) { return admin_requests::list_workers(call.admin); });
+  auto workers = actors.and_then([&](const auto&) { return admin_requests::list_workers(call.admin); })
+                     .map(worker::with_record_text);
   out["node_names"] = json::object();
   if (workers)
     for (const auto& host : *workers)

@@ -1,11 +1,13 @@
 // DescribeConfigs, AlterConfigs, IncrementalAlterConfigs and ListConfigResources: the options of topics and of this
 // broker (KIP-133, KIP-226, KIP-339, KIP-1142).
+#include "actors/kafka/handlers/actor_disclosure.hpp"
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/handlers/config_numbers.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/directories/directory_board.hpp"
 #include "runtime/directories/directory_paths.hpp"
+#include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/deleted_names.hpp"
@@ -116,8 +118,8 @@ bool is_wanted(const std::optional<std::vector<std::string>>& keys, std::string_
 /// The actor resource with an empty name has the nodes' reports. A string's size is limited, so "NODE/0" has the types
 /// and each further entry one instance or standby.
 template <class Result>
-void describe_workers(const worker::worker_board& board, Result& into) {
-  for (auto& report : board.reports()) {
+void describe_workers(const operation_context& context, Result& into) {
+  for (auto& report : disclosed_reports(context)) {
     std::size_t number = 0;
     auto add = [&](const worker::node_report& part) {
       auto& config = into.configs.emplace_back();
@@ -151,7 +153,7 @@ template <class Result>
 void describe_actor(const operation_context& context, const std::optional<std::vector<std::string>>& keys,
                     Result& into) {
   if (into.resource_name.empty() && context.environment.workers)
-    return describe_workers(*context.environment.workers, into);
+    return describe_workers(context, into);
   auto& actors = context.view.image->actors();
   auto actor = actors.find(into.resource_name);
   if (actor == actors.end())
@@ -160,7 +162,10 @@ void describe_actor(const operation_context& context, const std::optional<std::v
     if (is_wanted(keys, key)) {
       auto& config = into.configs.emplace_back();
       config.name = key;
-      config.value = value;
+      config.value = metadata::masked_value(key, value);
+      config.is_sensitive = config.value != value;
+      if (config.is_sensitive && keys && may_unmask(context, *keys, key, value))
+        config.value = value;
     }
 }
 
@@ -206,6 +211,20 @@ error check_cordons(const session_options& options, const metadata::altered_reso
   return problem ? error{errc::invalid_request, *problem} : error{};
 }
 
+/// A tool that writes back what it has read would replace a secret by its mask.
+error check_masks(const metadata::altered_resource& wanted) {
+  for (const auto& change : wanted.changes)
+    if (wanted.kind == resource_kind::actor && change.value && metadata::is_masked(change.key, *change.value))
+      return {errc::invalid_config, change.key.substr(0, limits::topic_name_max_bytes)
+                                        + " contains \"(hidden)\", as a listing shows it: write the real value"};
+  return {};
+}
+
+error check_alteration(const session_options& options, const metadata::altered_resource& wanted) {
+  auto problem = check_masks(wanted);
+  return problem != errc::none ? problem : check_cordons(options, wanted);
+}
+
 template <class Request, class Response>
 class alter_operation final : public controller_operation<Response> {
 public:
@@ -214,7 +233,7 @@ public:
       names_.emplace_back(resource.resource_type, resource.resource_name);
     auto what = command_of(request);
     for (auto& resource : what.resources)
-      if (refusals_.emplace_back(check_cordons(*context.environment.options, resource)) != errc::none)
+      if (refusals_.emplace_back(check_alteration(*context.environment.options, resource)) != errc::none)
         resource = {resource.kind, resource.name, {}}; // keeps its place in the reply
     this->ask(context, std::move(what), alter_timeout_ms);
   }

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/masked_options.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/application/topic_content.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
@@ -29,6 +30,8 @@ public:
       return fail(errc::invalid_argument, "a queue cannot be renamed");
     if (auto valid = metadata::parse_actor(to_, to_configs(*actor)); !valid || to_ == from_)
       return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
+    if (auto unmasked = admin_requests::unmask_options(admin_, *actor); !unmasked)
+      return fail(std::move(unmasked));
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
     auto paused = check_new_name().and_then([&] { return check_new_repartition_topic(*actor); }).and_then([&] {

@@ -1,6 +1,7 @@
 #include "actors/operations/restore/restore_inputs.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/masked_options.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/replica_logs.hpp"
@@ -96,6 +97,9 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
       check_cluster_store(admin, cluster.id, store).and_then([&] { return admin_requests::list_actors(admin); });
   if (!actors)
     return fail(std::move(actors));
+  for (auto& [name, actor] : *actors) // they are compared with those of the backup
+    if (auto unmasked = admin_requests::unmask_options(admin, actor); !unmasked)
+      return fail(std::move(unmasked));
   auto acls = security_admin{admin}.list_acls({metadata::acl_resource::cluster});
   if (!acls && acls.error() != errc::security_disabled)
     return fail(std::move(acls));

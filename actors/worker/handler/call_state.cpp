@@ -59,7 +59,13 @@ std::string call_state::record_name() const {
          + std::to_string(record->offset());
 }
 
-void call_state::warn_once(std::string text) {
+diagnostic call_state::quoting(std::string summary, std::string text) const {
+  if (!settings.actors)
+    return {std::move(text)};
+  return {std::move(summary), std::move(text)};
+}
+
+void call_state::warn_once(diagnostic text) {
   if (!std::exchange(has_warned, true))
     warning = std::move(text);
 }

@@ -57,8 +57,10 @@ void context::schedule_encoded(std::string_view key, const timer_time& when, std
   if (!state_->takes_timers)
     detail::reject_use(*this, "schedule() needs a handler with expired(const troupe::timer&, troupe::context&)");
   if (state_->settings.is_entity && state_->key && *state_->key != key && !state_->has_warned)
-    state_->warn_once("entity '" + printable(*state_->key) + "' has set a timer with the key '" + printable(key)
-                      + "', which calls another entity and may create it: use context.schedule_named() for a second "
+    state_->warn_once(state_->quoting("an entity has set a timer with another key",
+                                      "entity '" + printable(*state_->key) + "' has set a timer with the key '"
+                                          + printable(key) + "'")
+                      + ", which calls another entity and may create it: use context.schedule_named() for a second "
                         "timer, or context.tell() for another entity");
   auto& time = state_->time();
   if (const auto* event = std::get_if<event_time>(&when)) {

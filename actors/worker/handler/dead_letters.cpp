@@ -19,7 +19,7 @@ constexpr std::string_view deletions_header = "troupe.deletions";
 constexpr std::int64_t undecodable_log_interval_ms = 10'000;
 
 struct dead_letter {
-  std::string subject; ///< for the log
+  diagnostic subject; ///< for the log
   outgoing_message record;
   std::vector<std::pair<std::string_view, std::string>> origin;
   bool is_for_own_key = true;
@@ -29,7 +29,8 @@ struct dead_letter {
 bool send_letter(call_state& state, dead_letter letter, const failed_record& failure) {
   const auto& definition = state.settings.definition;
   if (definition.dead_letter_topic.empty()) {
-    spdlog::warn("actor {}: dropping {}: {}", definition.name, letter.subject, failure.error);
+    spdlog::warn("actor {}: dropping {}", definition.name,
+                 (letter.subject + state.quoting("", ": " + failure.error)).summary());
     return false;
   }
   // These rows leave half of their table to the idempotency keys.
@@ -72,7 +73,7 @@ bool give_up(call_state& state, const message& input, const failed_record& failu
 
 bool give_up(call_state& state, const due_row& due, const failed_record& failure) {
   const auto& settings = state.settings;
-  dead_letter letter{due.to_string(), {.key = due.owner()}, {}, !is_foreign(settings, due.owner())};
+  dead_letter letter{state.describe_row(due), {.key = due.owner()}, {}, !is_foreign(settings, due.owner())};
   auto& origin = letter.origin;
   origin.emplace_back("troupe.origin.instance", std::to_string(settings.instance));
   if (due.is_result()) {
@@ -95,7 +96,7 @@ bool give_up(call_state& state, const due_row& due, const failed_record& failure
   return send_letter(state, std::move(letter), failure);
 }
 
-void undecodable_log::add(const std::string& subject, const std::string& error) {
+void undecodable_log::add(const diagnostic& subject, const diagnostic& error) {
   ++count_;
   latest_ = subject + ": " + error;
 }
@@ -105,10 +106,11 @@ void undecodable_log::report(call_state& state) {
     return;
   const auto& topic = state.settings.definition.dead_letter_topic;
   if (topic.empty())
-    state.warning = fmt::format("{} {} failed; the latest: {}", count_, count_ == 1 ? "ask" : "asks", latest_);
+    state.warning = fmt::format("{} {} failed; the latest: ", count_, count_ == 1 ? "ask" : "asks") + latest_;
   else
-    state.warning = fmt::format("{} {} to the dead-letter topic '{}'; the latest: {}", count_,
-                                count_ == 1 ? "record went" : "records went", topic, latest_);
+    state.warning = fmt::format("{} {} to the dead-letter topic '{}'; the latest: ", count_,
+                                count_ == 1 ? "record went" : "records went", topic)
+                    + latest_;
   count_ = 0;
   quiet_until_ms_ = state.monotonic_ms() + undecodable_log_interval_ms;
 }

@@ -18,13 +18,13 @@ bool is_for_deleted_entity(call_state& state, const message& input);
 /// Counts the records that became dead letters without a failure of the handler.
 class undecodable_log {
 public:
-  void add(const std::string& subject, const std::string& error);
+  void add(const diagnostic& subject, const diagnostic& error);
   /// Sets the warning of the step that ends, unless the last one is recent.
   void report(call_state& state);
 
 private:
   std::uint64_t count_ = 0;
-  std::string latest_;
+  diagnostic latest_;
   std::int64_t quiet_until_ms_ = INT64_MIN;
 };
 

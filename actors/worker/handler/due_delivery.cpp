@@ -5,6 +5,7 @@
 #include "actors/worker/handler/request_calls.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/time/input_order.hpp"
@@ -196,7 +197,8 @@ void due_delivery::postpone(const retry_later& why, handler_step& step) {
         doubled_backoff(retries - 1, std::max<std::int64_t>(actor.restart_backoff_ms, 1), actor.restart_backoff_max_ms);
     return steady_now(state_) + std::max(backoff_ms, std::min(why.delay().count(), retry_delay_max_ms));
   });
-  step.result.postponed = state_.held_row.to_string() + ": retrying later: " + why.what();
+  step.result.postponed =
+      state_.describe_row(state_.held_row) + ": retrying later" + state_.quoting("", std::string{": "} + why.what());
 }
 
 void due_delivery::give_up_row(const failed_record& failure, handler_step& step) {
@@ -216,9 +218,10 @@ bool due_delivery::store_outcomes() {
   const auto outcomes = std::exchange(state_.outcomes, {});
   for (const auto& one : outcomes)
     if (!store_outcome(state_.stores, one) && one.type == troupe::detail::message_name<call_failed>())
-      context_.warn("call " + std::string{split_sized(one.row_key).rest} + " of the deleted entity '"
-                    + std::string{split_sized(one.row_key).text}
-                    + "' has failed: " + codec<call_failed>::decode(one.value).error);
+      state_.warning = "call " + std::string{split_sized(one.row_key).rest} + " of "
+                       + state_.quoting("a deleted entity has failed",
+                                        printable("the deleted entity '" + std::string{split_sized(one.row_key).text}
+                                                  + "' has failed: " + codec<call_failed>::decode(one.value).error));
   state_.stores.accept();
   state_.has_new_replies |= !outcomes.empty(); // the next ordered call and a planned stop wait for this commit
   return !outcomes.empty();

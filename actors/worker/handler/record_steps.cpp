@@ -94,7 +94,7 @@ void record_steps::handle_records() {
 bool record_steps::take(const message& input) {
   if ((arrival_ == arrival::replayed_record || arrival_ == arrival::replayed_row)
       && is_for_deleted_entity(state_, input)) {
-    context_.warn("dropping a replayed dead letter of the deleted entity '" + std::string{input.key()} + "'");
+    context_.warn("dropping a replayed dead letter of a deleted entity");
     return end_call(&record_steps::record_handled);
   }
   if (arrival_ == arrival::replayed_row) {

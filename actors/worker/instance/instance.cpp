@@ -224,7 +224,7 @@ private:
                                           : "it has state but no committed offsets"}
                   + ", so inputs that it has handled may count twice; " + reset_hint();
       spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
-      settings_.history->status->update([&](instance_status& status) { status.last_error = text; });
+      settings_.history->status->update([&](instance_status& status) { set_last_error(status, text); });
     }
     start_with_state();
   }

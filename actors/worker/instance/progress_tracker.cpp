@@ -445,7 +445,7 @@ void progress_tracker::warn_of_hidden_actor(const std::string& name) {
                     + "': it needs the ACL Describe on that group and its topics, which must exist";
   warn(text);
   instance_.history->status->update([&](instance_status& status) {
-    status.last_error = text;
+    set_last_error(status, text);
     status.problem = text;
   });
 }

@@ -93,9 +93,14 @@ void step_driver::write_outputs(const output_source& source) {
   for (auto& [topic, sent] : state().outputs.take()) {
     auto report = [this, source, origins = std::move(sent.origins)](const client::delivery& delivery,
                                                                     const result<void>& outcome) {
-      if (!outcome)
-        machine_.output_failed({source, origins.at(delivery.first_id), outcome.error().detail,
-                                is_fault_of_record(delivery), delivery.is_collateral});
+      if (outcome)
+        return;
+      // A broker that checks schemas may quote the value.
+      const auto& why = outcome.error().detail;
+      const auto is_invalid = outcome.error() == errc::invalid_record;
+      machine_.output_failed({source, origins.at(delivery.first_id),
+                              is_invalid ? state().quoting("a broker has refused an output as invalid", why) : why,
+                              is_fault_of_record(delivery), delivery.is_collateral});
     };
     const auto& to = topic == diverted_.first ? diverted_.second : outputs_;
     auto write = [this, to, name = topic, records = std::move(sent.records), report = std::move(report)]() mutable {

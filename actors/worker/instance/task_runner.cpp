@@ -194,7 +194,7 @@ void task_runner::update_status() {
   instance_.history->status->update([&](instance_status& status) {
     schedule_.describe(status);
     if (!problem.empty())
-      status.last_error = problem;
+      set_last_error(status, problem);
     if (!problem.empty() || !before.empty())
       status.needs_operator = !problem.empty();
   });

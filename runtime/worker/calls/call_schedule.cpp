@@ -3,6 +3,7 @@
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
+#include "runtime/worker/failures/diagnostic.hpp"
 
 namespace troupe::worker {
 
@@ -287,13 +288,14 @@ void call_schedule::describe(instance_status& status) {
   status.failing_calls = failing_.size();
   status.failing_since_ms = failing == nullptr ? -1 : failing->made_ms;
   status.expired_calls += std::exchange(expired_, 0);
-  status.call_error = failing == nullptr
-                          ? ""
-                          : printable("task " + failing->task + ", attempt " + std::to_string(failing->failed_attempts)
-                                      + ": " + failing->error);
+  if (failing == nullptr)
+    return set_call_error(status, {});
   // The oldest call may not have had its turn for a long time.
-  if (failing != nullptr && states_.at(failing->task).service.is_down())
-    status.call_error = "task " + failing->task + ", sending only probes: " + states_.at(failing->task).last_error;
+  const auto& task = states_.at(failing->task);
+  const auto is_down = task.service.is_down();
+  const auto subject = printable("task " + failing->task)
+                       + (is_down ? ", sending only probes" : ", attempt " + std::to_string(failing->failed_attempts));
+  set_call_error(status, {subject, subject + ": " + printable(is_down ? task.last_error : failing->error)});
 }
 
 } // namespace troupe::worker

@@ -2,7 +2,6 @@
 
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/restart_backoff.hpp"
-#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -15,12 +14,11 @@ constexpr std::size_t handler_error_max_bytes = 500;
 /// Nothing says when a timer has succeeded, so the counts are dropped once there are this many.
 constexpr std::size_t failed_timers_max = 1'000;
 
-std::string shortened(std::string_view error) { return printable(error.substr(0, handler_error_max_bytes)); }
-
 } // namespace
 
-std::string handler_failure::to_string() const {
-  return (input ? input->to_string() + " offset " + std::to_string(record_offset) + ": " : "") + shortened(error);
+diagnostic handler_failure::describe() const {
+  const auto place = input ? input->to_string() + " offset " + std::to_string(record_offset) + ": " : "";
+  return place + error.shortened(handler_error_max_bytes);
 }
 
 failed_record* failure_tracker::find_or_add(const handler_failure& failure) {
@@ -46,7 +44,7 @@ std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failu
     ++(failure.is_instance_fault ? record.instance_faults : record.attempts);
     in_a_row = record.instance_faults + record.attempts;
     record.full_at_bytes = failure.full_at_bytes;
-    record.error = shortened(failure.error);
+    record.error = failure.error.shortened(handler_error_max_bytes).with_record_text();
     record.is_dead_letter =
         max_attempts > 0 && !failure.is_instance_fault && (failure.is_undecodable || record.attempts >= max_attempts);
     if (record.is_dead_letter)

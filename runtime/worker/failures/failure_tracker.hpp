@@ -1,6 +1,8 @@
 // Counts a handler's failures and decides between a retry, a dead letter and giving up.
 #pragma once
 
+#include "runtime/worker/failures/diagnostic.hpp"
+
 #include <troupe/group_types.hpp>
 
 #include <cstdint>
@@ -20,7 +22,7 @@ struct failure_policy {
 };
 
 struct handler_failure {
-  std::string error;
+  diagnostic error;
   std::optional<client::named_partition> input{}; ///< empty: in a timer or a hook
   std::int64_t record_offset = 0;
   bool is_undecodable = false;                ///< a retry would fail again
@@ -30,12 +32,12 @@ struct handler_failure {
   bool is_ask = false;
 
   /// One printable line of bounded length.
-  std::string to_string() const;
+  diagnostic describe() const;
 };
 
 struct failed_record {
   std::int64_t attempts = 0;
-  std::string error{};
+  std::string error{}; ///< for the dead letter, so with the text of the record
   bool is_dead_letter = false;
   std::int64_t instance_faults = 0;           ///< these are not attempts
   std::optional<std::size_t> full_at_bytes{}; ///< of the last failure

@@ -14,12 +14,12 @@ struct instance_history {
       : status(std::move(entry)), failures(on_failure), crashes(on_crash) {}
 
   /// Publishes a failure. No delay means that there is no restart.
-  void note_failure(const std::string& why, std::optional<std::int64_t> delay_ms) {
+  void note_failure(const diagnostic& why, std::optional<std::int64_t> delay_ms) {
     restart_delay_ms = delay_ms.value_or(0);
     status->update([&](instance_status& now) {
       now.state = delay_ms ? instance_state::restarting : instance_state::failed;
       now.restarts += delay_ms.has_value();
-      now.last_error = why;
+      set_last_error(now, why);
     });
   }
 

@@ -28,7 +28,7 @@ constexpr std::int64_t step_slices_max = 1'024;
 
 /// The handler has thrown retry_later.
 struct retry_request {
-  std::string why;
+  diagnostic why;
   std::int64_t delay_ms = 0;
 };
 
@@ -74,7 +74,7 @@ struct step_result {
   std::uint64_t timers_fired = 0; ///< stored timers and windows, also in a step of records
   std::uint64_t timers_dead_lettered = 0;
   bool has_passed_ask = false; ///< an ask other than `failed_ask` was handled
-  std::string postponed{};     ///< why a row has just begun to wait
+  diagnostic postponed{};      ///< why a row has just begun to wait
 
   // --- the call_state after the step, by the handler_slot ---
 
@@ -90,7 +90,7 @@ struct step_result {
   std::uint64_t late_records = 0;
   std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
-  std::string warning{};                       ///< for the log and the status
+  diagnostic warning{};                        ///< for the log and the status
   std::uint64_t waiting_keys = 0;              ///< with a row that waits for a retry
   std::uint64_t waiting_timer = 0;             ///< the row that has waited longest
   std::int64_t waiting_since_ms = -1;          ///< of that row

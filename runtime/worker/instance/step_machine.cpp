@@ -149,7 +149,7 @@ void step_machine::back_off(const handler_step& step) {
       + std::max(history_.failures.backoff_ms(++retries_), std::min(step.result.retry->delay_ms, retry_delay_max_ms));
   const handler_failure why{"retrying later: " + step.result.retry->why, step.cursor->input(),
                             step.cursor->position().next.value()};
-  history_.status->update([&](instance_status& status) { status.last_error = why.to_string(); });
+  history_.status->update([&](instance_status& status) { set_last_error(status, why.describe()); });
 }
 
 // --- commits ---
@@ -222,16 +222,16 @@ void step_machine::reject_output(handler_failure failure) {
 }
 
 void step_machine::fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work) {
-  auto why = failure.to_string();
+  auto why = failure.describe();
   auto delay_ms = history_.failures.failed(failure, seen_.now_ms);
   std::erase_if(history_.stuck_calls, [](const auto& call) { return call.expired(); });
   if (history_.stuck_calls.size() >= stuck_calls_max) {
     delay_ms.reset();
-    why += "; " + std::to_string(stuck_calls_max) + " calls still hold their threads: restart the process";
+    why = why + "; " + std::to_string(stuck_calls_max) + " calls still hold their threads: restart the process";
   }
   history_.note_failure(why, delay_ms);
   auto can_continue = !lost_work || can_repeat();
-  emit(effect::drop_handler{std::move(why), delay_ms && can_continue, lost_work});
+  emit(effect::drop_handler{why.summary(), delay_ms && can_continue, lost_work});
   if (!delay_ms)
     enter(phase::finishing);
   on_failure(failure, cause, lost_work);
@@ -253,7 +253,7 @@ bool step_machine::enter_trial(const std::string& why, bool is_certain) {
     trial_status_ = text;
     emit(effect::warn{"actor " + settings_.actor + ": instance " + std::to_string(settings_.instance) + ": " + text});
     history_.status->update([&](instance_status& status) {
-      status.last_error = text;
+      set_last_error(status, text);
       status.needs_operator = !entered && entered.error() != errc::busy;
     });
   }

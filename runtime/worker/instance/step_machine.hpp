@@ -46,7 +46,7 @@ struct step_surroundings {
 struct output_failure {
   output_source source;
   offset origin = no_offset; ///< of the record that caused it
-  std::string error{};
+  diagnostic error{};
   bool is_fault_of_record = false;
   bool is_collateral = false; ///< another record of its batch was rejected
 };

@@ -67,7 +67,7 @@ void stream_machine::note_gap(const client::partition_notice& notice) {
   emit(effect::warn{settings().actor + ": " + text});
   history().status->update([&](instance_status& status) {
     ++status.input_gaps;
-    status.last_error = text;
+    set_last_error(status, text);
   });
 }
 
@@ -278,7 +278,7 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
 void stream_machine::show_result(const handler_step& step) {
   if (!step.result.warning.empty())
     emit(effect::warn{"actor " + settings().actor + ": instance " + std::to_string(settings().instance) + ": "
-                      + step.result.warning});
+                      + step.result.warning.summary()});
   history().status->update([&](instance_status& status) { show_step(status, settings().instance, step); });
 }
 

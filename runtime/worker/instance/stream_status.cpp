@@ -17,9 +17,9 @@ std::string describe_input_gap(const client::partition_notice& notice) {
 
 void show_step(instance_status& status, std::int32_t instance, const handler_step& step) {
   if (!step.result.warning.empty())
-    status.last_error = step.result.warning;
+    set_last_error(status, step.result.warning);
   if (!step.result.postponed.empty())
-    status.last_error = handler_failure{step.result.postponed}.to_string();
+    set_last_error(status, handler_failure{step.result.postponed}.describe());
   if (step.request.what != step_kind::start && step.request.what != step_kind::assignment
       && (!status.blocked_at || status.blocked_at->topic.empty()))
     status.blocked_at = timer_id(instance, step.result.waiting_timer);

@@ -33,6 +33,7 @@ std::string record_id::to_string() const {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(record_id, topic, partition, offset)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(crashed_record, time_ms, actor, record)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(quoted_errors, last_error, call_error)
 
 void to_json(nlohmann::json& out, const instance_status& status) {
   out = {{"actor", status.actor},
@@ -75,6 +76,8 @@ void to_json(nlohmann::json& out, const instance_status& status) {
     out["problem"] = status.problem;
   if (!status.waits_for.empty())
     out.update({{"waits_for", status.waits_for}, {"waits_since_ms", status.waits_since_ms}});
+  if (status.quoted != quoted_errors{})
+    out["quoted"] = status.quoted;
 }
 
 void from_json(const nlohmann::json& in, instance_status& status) {
@@ -111,6 +114,7 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.problem = in.value("problem", std::string{});
   status.waits_for = in.value("waits_for", std::string{});
   status.waits_since_ms = status.waits_for.empty() ? -1 : in.at("waits_since_ms").get<std::int64_t>();
+  status.quoted = in.value("quoted", quoted_errors{});
 }
 
 void to_json(nlohmann::json& out, const node_report& report) {

@@ -39,6 +39,15 @@ struct record_id {
   friend auto operator<=>(const record_id&, const record_id&) = default;
 };
 
+/// The errors of an instance_status with the text of records, for users who may read the actor's input. One is empty if
+/// its counterpart leaves nothing out.
+struct quoted_errors {
+  std::string last_error{};
+  std::string call_error{};
+
+  friend bool operator==(const quoted_errors&, const quoted_errors&) = default;
+};
+
 struct instance_status {
   std::string actor{};
   std::int32_t instance = no_instance;
@@ -76,6 +85,8 @@ struct instance_status {
   /// What has held up its records or its watermark for a second or more, such as "actor 'parser'".
   std::string waits_for{};
   std::int64_t waits_since_ms = -1; ///< since when that has made no progress
+
+  quoted_errors quoted{}; ///< job::status() and test_cluster::instances() have these in last_error and call_error
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };

@@ -45,6 +45,7 @@ struct instance_fault {
   std::string error;
   std::string context{}; ///< precedes `error` in the status
   bool is_store_full = false;
+  std::string summary{}; ///< both texts without that of records; empty: there is none but the general one
 };
 
 class state_store;

@@ -27,10 +27,15 @@ std::string_view due_row::owner() const {
                                                                             : split_sized(key).text;
 }
 
+std::string due_row::kind_name() const {
+  if (is_result())
+    return "a result";
+  return is_window() ? "a window" : "a timer";
+}
+
 std::string due_row::to_string() const {
   constexpr std::size_t key_max_bytes = 100;
-  const auto* kind = is_window() ? "a window" : "a timer";
-  return std::string{is_result() ? "a result" : kind} + " of key '" + printable(owner().substr(0, key_max_bytes)) + "'";
+  return kind_name() + " of key '" + printable(owner().substr(0, key_max_bytes)) + "'";
 }
 
 timer_key due_row::timer() const {

@@ -71,6 +71,8 @@ struct due_row {
   std::string_view owner() const;
   /// "a timer of key 'ada'"
   std::string to_string() const;
+  /// "a timer", "a window" or "a result"
+  std::string kind_name() const;
   /// The same in each attempt. It is never 0, and below 2^53, so that JSON holds it.
   std::uint64_t id() const;
 };

@@ -84,7 +84,9 @@ CAF_TEST(an instance with lag is a problem after a minute without progress) {
   CAF_CHECK_EQUAL(cluster.status_after(55s), "");
   const auto said = cluster.status_after(20s);
   CHECK_CONTAINS(said, "problem: actor a: instance 0 has made no progress at in-0 offset 1");
-  CHECK_CONTAINS(said, "the service is down");
+  CHECK_CONTAINS(said, "retrying later: the handler has asked for a retry");
+  CAF_CHECK(said.find("the service is down") == said.npos);
+  CHECK_CONTAINS(cluster.instances("a").at(0).last_error, "the service is down");
   CHECK_CONTAINS(cluster.metrics_text(), "stalled{actor=\"a\"} 1");
   is_service_down = false;
   CAF_CHECK_EQUAL(cluster.status_after(15s), "");
@@ -104,7 +106,8 @@ CAF_TEST(failing calls and waiting keys are reported after a minute) {
   cluster.write("in", {{"ada", "call"}, {"patient", "timer"}});
   CAF_CHECK_EQUAL(cluster.status_after(50s), "");
   CHECK_CONTAINS(cluster.status_after(15s),
-                 "has calls that keep failing (1): task post, attempt 10: the service is down");
+                 "has calls that keep failing (1): task post, attempt 10 (`troupe actor describe` shows more");
+  CAF_CHECK_EQUAL(cluster.instances("a").at(0).call_error, "task post, attempt 10: the service is down");
   CHECK_CONTAINS(cluster.status_after(0s), "has keys that keep waiting for a retry (1)");
   CHECK_CONTAINS(cluster.metrics_text(), "calls_failing{actor=\"a\"} 1");
   CHECK_CONTAINS(cluster.metrics_text(), "waiting_keys{actor=\"a\"} 1");

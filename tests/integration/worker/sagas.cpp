@@ -93,7 +93,7 @@ CAF_TEST(a reply that nobody awaits is logged) {
   CAF_CHECK(box.ask("k", "first") == "true");
   const captured_log log;
   CAF_CHECK(box.ask("k", "second") == "false");
-  CAF_CHECK_EQUAL(log.count("actor tested: instance 0 at tested-0 offset 2: nobody awaits the reply for key 'k'"), 1U);
+  CAF_CHECK_EQUAL(log.count("actor tested: instance 0 at tested-0 offset 2: no caller awaits this reply"), 1U);
   box.ask("k", "wait");
   box.advance(1min);
   CAF_CHECK(box.ask("k", "late") == "false");

@@ -106,7 +106,13 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
         console.refuses(404, "does not exist", "entries", name="nobody")
         only.stop()
         check_equal(
-            [line for line in only.log_text().splitlines() if " error " in line and "'ten'" not in line], [], "errors"
+            [
+                line
+                for line in only.log_text().splitlines()
+                if " error " in line and "decode it as an integer" not in line
+            ],
+            [],
+            "errors",
         )
         for manifest in (only.data / "actors/a.0").glob("MANIFEST-*"):
             manifest.write_bytes(b"x" * 100)

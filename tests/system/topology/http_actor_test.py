@@ -136,7 +136,6 @@ def invalid_options_are_refused():
             "url_file = 'url'": "cannot be combined",
             "headers = ['Host: other']": "reserved",
             'headers = { A = "b\\nC: d" }': "control character",
-            "headers = { Authorization = 'Basic a' }": "headers_file",
             "forward_headers = 'a b'": "a header's name",
             "rate = '5/week'": "requests per second",
             "retry_on = [200]": "from 300 to 599",

@@ -409,7 +409,8 @@ CAF_TEST(the status of a paused task has the latest error) {
   service.run(2'100);
   instance_status status;
   service.schedule.describe(status);
-  CAF_CHECK_EQUAL(status.call_error, "task t, sending only probes: 502");
+  CAF_CHECK(status.call_error.starts_with("task t, sending only probes (`troupe actor describe`"));
+  CAF_CHECK_EQUAL(status.quoted.call_error, "task t, sending only probes: 502");
 }
 
 CAF_TEST(a denied record fails after its grace period) {

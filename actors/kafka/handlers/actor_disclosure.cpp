@@ -1,0 +1,58 @@
+#include "actors/kafka/handlers/actor_disclosure.hpp"
+
+#include "actors/kafka/access/permissions.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/metadata/actor_secrets.hpp"
+#include "runtime/security/crypto.hpp"
+
+#include <algorithm>
+
+namespace troupe::kafka {
+
+namespace {
+
+bool may_define_actors(const permissions& client) {
+  return client.has(acl_operation::alter, acl_resource::cluster, security::cluster_resource_name);
+}
+
+bool may_read_records_of(const permissions& client, const std::string& name) {
+  const auto configs = client.image().actors().find(name);
+  if (configs == client.image().actors().end())
+    return false;
+  const auto actor = metadata::parse_actor(name, configs->second);
+  if (!actor)
+    return false;
+  auto topics = actor->inputs.empty() ? actor->outputs : actor->inputs;
+  if (topics.empty() && !may_define_actors(client)) // it may write to any topic
+    return false;
+  topics.insert(topics.end(), actor->tables.begin(), actor->tables.end());
+  return std::ranges::all_of(
+      topics, [&](const std::string& topic) { return client.has(acl_operation::read, acl_resource::topic, topic); });
+}
+
+} // namespace
+
+std::vector<worker::node_report> disclosed_reports(const operation_context& context) {
+  auto reports = context.environment.workers->reports();
+  if (!permissions::are_enforced(context))
+    return reports;
+  const permissions client{context, wire::api_key::describe_configs};
+  for (auto& report : reports)
+    for (auto& status : report.instances)
+      if (status.quoted != worker::quoted_errors{} && !may_read_records_of(client, status.actor))
+        status.quoted = {};
+  return reports;
+}
+
+bool may_unmask(const operation_context& context, const std::vector<std::string>& requested_keys,
+                const std::string& key, const std::string& value) {
+  if (std::ranges::count(requested_keys, metadata::unmasked_key) > 0)
+    return !permissions::are_enforced(context) || may_define_actors({context, wire::api_key::describe_configs});
+  // One guess for each request, as in a login.
+  const auto prefix = metadata::known_value_key(key, "");
+  const auto guess = std::ranges::find_if(requested_keys, [&](const auto& one) { return one.starts_with(prefix); });
+  return guess != requested_keys.end()
+         && *guess == prefix + strings::hex(security::digest(security::scram_hash::sha_256, value));
+}
+
+} // namespace troupe::kafka
