@@ -3,6 +3,7 @@
 
 #include <troupe/actor_calls.hpp>
 #include <troupe/admin.hpp>
+#include <troupe/handler_traits.hpp>
 
 namespace troupe::application_support {
 
@@ -18,6 +19,7 @@ struct open_window {
 
 /// Of one key or of all, sorted. `options.store` is not used. Errors as actor_calls::scan().
 result<std::vector<open_window>> read_open_windows(admin_client& admin, const std::string& actor,
-                                                   const std::optional<std::string>& key, troupe::read_options options);
+                                                   const handler_traits& traits, const std::optional<std::string>& key,
+                                                   troupe::read_options options);
 
 } // namespace troupe::application_support

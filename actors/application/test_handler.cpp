@@ -44,8 +44,11 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
   const auto directory = std::make_shared<worker::actor_directory>();
   directory->set(std::move(inputs));
   const auto graph = std::make_shared<worker::actor_graph>();
-  for (const auto& actor : options.actors)
-    graph->add(worker::graph_actor_of(actor));
+  for (const auto& actor : options.actors) {
+    const auto traits = options.traits.find(actor.name);
+    const auto is_known = traits != options.traits.end();
+    graph->add(worker::graph_actor_of(actor, is_known ? std::optional{traits->second} : std::nullopt));
+  }
   directory->set_graph(graph);
   worker::call_settings settings{std::move(definition), 0, &clock, !type.is_stateless()};
   settings.actors = directory;

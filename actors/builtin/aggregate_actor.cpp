@@ -207,7 +207,14 @@ aggregate_options::aggregate_options(option_reader& read, const std::vector<std:
 handler_type aggregate_type() {
   return handler_type::from([] { return aggregate_actor{}; })
       .with_traits([](handler_traits& traits, const auto& options) {
+        static constexpr std::string_view tuning_options[] = {"grace", "idle", "late", "optional"};
         traits.closes_in_rounds = true;
+        traits.is_self_contained = true;
+        traits.state_depends_on_options = true;
+        traits.tuning_options = tuning_options;
+        traits.has_windows = options.contains("window");
+        traits.windows_show_results = traits.has_windows;
+        traits.ignores_event_time = !traits.has_windows;
         traits.has_time_of = options.contains("time");
         traits.ignores_order = options.contains("window") && !options.contains("last"); // running totals show each step
       })

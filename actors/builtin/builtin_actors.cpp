@@ -33,6 +33,8 @@ void store_mark(context& in, const std::string& key, const builtin::file_mark& m
 
 class file_sink {
 public:
+  static constexpr bool ignores_event_time = true;
+
   explicit file_sink(directory_list allowed) : allowed_(std::move(allowed)) {}
 
   void start(context& in) {
@@ -86,6 +88,13 @@ handler_type file_actor(const node_permissions& node) {
   return handler_type::from([allowed = node.directories] { return Actor{allowed}; });
 }
 
+handler_type file_source_type(const node_permissions& node) {
+  return file_actor<builtin::file_source>(node).with_traits([](handler_traits& traits, const auto&) {
+    traits.reads_files = true;
+    traits.ignores_event_time = true;
+  });
+}
+
 void read_file_source_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
   builtin::file_source_options{read};
 }
@@ -109,13 +118,25 @@ const std::array<builtin_type, 7> builtin_types{{
      [](const auto&) { return builtin::delay_type(); }, true},
     {script_type, topic_use::required, topic_use::optional, builtin::read_lua_options,
      [](const auto& node) { return builtin::script_type(node.directories); }, true},
-    {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
+    {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_source_type},
     {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
 }};
 
 const builtin_type* find_builtin_type(std::string_view name) {
   const auto* found = std::ranges::find(builtin_types, name, &builtin_type::name);
   return found == builtin_types.end() ? nullptr : found;
+}
+
+/// Only for their traits, which do not depend on a node.
+const application& builtin_catalog() {
+  static const auto catalog = [] {
+    const node_permissions node{config::node_options{}};
+    application all;
+    for (const auto& type : builtin_types)
+      all.add(std::string{type.name}, type.make(node));
+    return all;
+  }();
+  return catalog;
 }
 
 config::mistakes check_against(const builtin_type& type, const config::actor_entry& entry, option_reader& read) {
@@ -132,8 +153,7 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
   if (type.name != script_type && std::ranges::find_first_of(actor.inputs, actor.outputs) != actor.inputs.end())
     add("outputs", actor.type + " would read its own output forever");
   auto needs_stores = [](const handler_traits& traits) { return traits.is_keyed() || traits.keeps_time; };
-  if (actor.is_queue()
-      && needs_stores(type.make(node_permissions{config::node_options{}}).for_options(actor.options).traits()))
+  if (actor.is_queue() && needs_stores(builtin_catalog().types().at(actor.type).traits_for(actor.options)))
     add("mode", actor.type + " keeps state, so it cannot be a queue");
   type.read_options(read, actor);
   read.reject_unknown();
@@ -161,6 +181,36 @@ void add_builtin_actors(application& to, const config::node_options& options) {
   for (const auto& type : builtin_types)
     if (!to.types().contains(type.name) && (type.name != script_type || options.allow_scripts))
       to.add(std::string{type.name}, type.make(node));
+}
+
+void add_trial_actors(application& to, const config::node_options& options,
+                      const std::shared_ptr<const builtin::lua::trial_settings>& scripts) {
+  const node_permissions node{options};
+  for (const auto& type : builtin_types) {
+    auto made = type.name == script_type ? builtin::lua_trial_type(scripts, options) : type.make(node);
+    if (made.traits_for({}).is_self_contained)
+      to.add(std::string{type.name}, std::move(made));
+  }
+}
+
+std::optional<handler_traits> builtin_traits(const metadata::actor_definition& actor) {
+  const auto& types = builtin_catalog().types();
+  const auto type = types.find(actor.type);
+  if (type == types.end() || has_own_type(actor))
+    return std::nullopt;
+  return type->second.traits_for(actor.options);
+}
+
+std::optional<handler_traits> inspect_builtin_actor(const metadata::actor_definition& actor) {
+  auto traits = builtin_traits(actor);
+  if (traits && traits->runs_script && traits->takes_timers)
+    traits->takes_timers = builtin::script_takes_timers(actor).value_or(true);
+  return traits;
+}
+
+void continue_builtin_actor(metadata::actor_definition& actor, const metadata::actor_definition& stored) {
+  if (actor.type == script_type && stored.type == script_type && !has_own_type(stored))
+    builtin::keep_script_an_entity(actor, stored);
 }
 
 config::mistakes check_builtin_actor(const config::actor_entry& actor) {

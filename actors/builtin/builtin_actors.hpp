@@ -3,14 +3,31 @@
 
 #include "config/topology.hpp"
 
+#include <troupe/handler_traits.hpp>
+
+#include <memory>
 #include <set>
 
 namespace troupe {
 
 class application;
+namespace builtin::lua {
+struct trial_settings;
+}
 
 /// A type that the program has added under one of these names takes precedence.
 void add_builtin_actors(application& to, const config::node_options& options);
+/// For `troupe try`: the self-contained types, whatever the node allows.
+void add_trial_actors(application& to, const config::node_options& options,
+                      const std::shared_ptr<const builtin::lua::trial_settings>& scripts);
+
+/// Nothing unless the actor has a built-in type. A definition does not show that a program has replaced its type until
+/// it has metadata::own_type_option.
+std::optional<handler_traits> builtin_traits(const metadata::actor_definition& actor);
+/// The same, but it also loads a script to see which functions that has. For plans; too slow for a node.
+std::optional<handler_traits> inspect_builtin_actor(const metadata::actor_definition& actor);
+/// Adds what a declared actor of a built-in type keeps from the stored definition that it replaces.
+void continue_builtin_actor(metadata::actor_definition& actor, const metadata::actor_definition& stored);
 
 std::set<std::string> builtin_type_names();
 /// Whether some release left the name of this built-in type free. An actor that does not fit it may then be meant for

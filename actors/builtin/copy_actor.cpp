@@ -134,6 +134,9 @@ copy_options::copy_options(option_reader& read)
 handler_type copy_type() {
   return handler_type::from([] { return copy_actor{}; }).with_traits([](handler_traits& traits, const auto&) {
     traits.passes_time_on = true;
+    traits.sends_whole_records = true;
+    traits.ignores_event_time = true;
+    traits.is_self_contained = true;
   });
 }
 

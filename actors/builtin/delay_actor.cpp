@@ -125,6 +125,11 @@ delay_options::delay_options(option_reader& read)
 handler_type delay_type() {
   return handler_type::from([] { return delay_actor{}; }).with_traits([](handler_traits& traits, const auto& options) {
     option_reader read{options};
+    traits.delays_records = true;
+    traits.delays_from_timestamp =
+        options.contains("after") && !options.contains("time") && !options.contains("time_header");
+    traits.ignores_event_time = true;
+    traits.is_self_contained = true;
     traits.timer_lead = std::min<std::chrono::milliseconds>(read.duration("after", {}, 0), awaited_delay_max);
   });
 }

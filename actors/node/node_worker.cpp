@@ -54,6 +54,7 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
     settings.own_types.push_back(name);
   add_builtin_actors(settings.types, options);
   settings.builtin_types = builtin_type_names();
+  settings.builtin_traits = builtin_traits;
   settings.check_builtin = [](const metadata::actor_definition& actor) -> std::string {
     const auto found = may_be_own_type(actor.type) ? check_builtin_actor({actor, {}}) : config::mistakes{};
     return found.empty() ? "" : found.front().hint + "; if " + actor.type + " is a type of your own, start its program";

@@ -1,5 +1,6 @@
 #include "actors/operations/actor_obstacles.hpp"
 
+#include "actors/operations/actor_traits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
 
@@ -28,7 +29,7 @@ std::vector<std::string> actor_obstacles(const metadata::actor_definition& actor
                                          const std::vector<worker::node_report>& workers,
                                          const std::string& full_disks) {
   const auto subject = "actor " + actor.name + ": ";
-  auto found = topology::actor_problems(workers, {{actor.name, actor}});
+  auto found = actor_problems(workers, {{actor.name, actor}});
   std::erase_if(found, [&](const auto& one) { return !one.starts_with(subject); });
   if (!full_disks.empty() && !actor.paused)
     found.push_back(subject + full_disks + ", so its writes and commits there wait; see `troupe status`");

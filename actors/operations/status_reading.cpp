@@ -4,6 +4,7 @@
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/admin_client/share_failures.hpp"
 #include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/cluster_view.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/number_text.hpp"
@@ -86,7 +87,7 @@ std::vector<std::string> failed_links(mirror::overview all) {
 void check_actors(admin_client& client, cluster_status& status) {
   if (auto actors = admin_requests::list_actors(client); has_report(actors, "the actors", status) && !actors->empty())
     if (auto workers = admin_requests::list_workers(client); has_report(workers, "the actors", status)) {
-      status.actor_problems = topology::actor_problems(*workers, *actors);
+      status.actor_problems = actor_problems(*workers, *actors);
       if (status.actor_problems.empty() && status.missing.empty())
         status.actor_problems = admin_requests::unassigned_instances(client, *actors, *workers);
       for (const auto& [name, actor] : *actors)

@@ -43,8 +43,9 @@ config::topology read_topology(const test_cluster_options& options) {
   for (const auto& [actor, places, former_name] : read->actors)
     if (!types.types().contains(actor.type))
       throw std::runtime_error{config::mistake{places.of("type"), "unknown actor type '" + actor.type + "'",
-                                               actor.type == "lua" ? "set allow_scripts = true on a node"
-                                                                   : "add it to test_cluster_options::actors"}
+                                               builtin_traits(actor).value_or(handler_traits{}).runs_script
+                                                   ? "set allow_scripts = true on a node"
+                                                   : "add it to test_cluster_options::actors"}
                                    .message()};
   return std::move(*read);
 }

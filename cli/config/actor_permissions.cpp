@@ -34,13 +34,12 @@ topology::actor_usage usage_of(const metadata::actor_definition& actor, const ap
     return {.has_changelog = !actor.is_queue(), .has_repartition_topic = !actor.is_queue() && !actor.inputs.empty()};
   const worker::placed_settings placed{actor, type->second.for_options(actor.options), {}, {}};
   const auto may_forward = placed.is_keyed() && !placed.is_singleton() && !worker::names_repartition_topic(actor);
-  // The timers of the built-in types follow the clock, so only their windows use event time.
-  const auto has_windows = actor.type == "aggregate" && actor.options.contains("window");
+  const auto& traits = placed.type.traits();
   return {.is_known = true,
           .has_changelog = placed.has_changelog(),
           .has_repartition_topic = placed.repartitions() || may_forward,
           .is_keyed = placed.is_keyed(),
-          .uses_event_time = is_builtin ? has_windows : placed.type.traits().keeps_time};
+          .uses_event_time = traits.keeps_time && !traits.ignores_event_time};
 }
 
 std::int32_t declared_instances(const config::topology& file, const metadata::actor_definition& actor) {
@@ -67,10 +66,13 @@ topology::profiled_actors profile_actors(const config::topology& file, admin_req
   const auto builtin = all_builtin_types();
   topology::profiled_actors all;
   for (const auto& entry : file.actors) {
-    const auto& actor = entry.definition;
+    auto actor = entry.definition;
     const auto known = stored.find(actor.name);
     const auto is_replaced = known != stored.end() && known->second.type == actor.type && has_own_type(known->second);
     const auto is_builtin = file.builtin_actors.contains(actor.name) && !is_replaced;
+    if (const auto former = stored.contains(entry.renamed_from) ? stored.find(entry.renamed_from) : known;
+        is_builtin && former != stored.end())
+      continue_builtin_actor(actor, former->second);
     all[actor.name] = {actor, usage_of(actor, builtin, is_builtin), declared_instances(file, actor)};
   }
   for (const auto& entry : file.actors)

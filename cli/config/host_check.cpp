@@ -64,7 +64,7 @@ host_findings check_on_this_host(const config::topology& file) {
     config::append(found.warnings, check_actors_before_start(file));
   else if (std::ranges::none_of(file.nodes, &config::node_options::allow_scripts)) // a running cluster may allow them
     for (const auto& actor : file.actors)
-      if (actor.definition.type == "lua" && file.builtin_actors.contains(actor.definition.name))
+      if (file.builtin_actors.contains(actor.definition.name) && builtin_traits(actor.definition)->runs_script)
         found.warnings.push_back({actor.places.of("type"),
                                   "no node of this file may run the script of actor '" + actor.definition.name + "'",
                                   "its cluster needs a node with allow_scripts = true", true});

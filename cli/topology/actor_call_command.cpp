@@ -1,6 +1,7 @@
 #include "cli/topology/actor_call_command.hpp"
 
 #include "actors/application/open_windows.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -67,7 +68,8 @@ int tell_actor(const actor_call_arguments& arguments, const streams& to, admin_c
 /// Returns how many it has printed.
 result<std::size_t> print_open_windows(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
   const auto limit = arguments.read.limit;
-  auto windows = application_support::read_open_windows(admin, arguments.name, arguments.key,
+  auto windows = application_support::read_open_windows(admin, arguments.name,
+                                                        operations::read_traits(admin, arguments.name), arguments.key,
                                                         {{}, arguments.read.instance, limit + 1, arguments.timeout()});
   if (!windows)
     return fail(std::move(windows));

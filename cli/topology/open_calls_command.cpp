@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/open_calls.hpp"
 #include "actors/builtin/http_record.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
@@ -25,10 +26,12 @@ struct open_calls_arguments {
   application_support::call_filter filter;
 };
 
-/// Nothing unless the actor has the type `http`.
-std::optional<metadata::actor_definition> find_http_actor(admin_client& admin, const std::string& name) {
+/// Nothing unless the actor's calls post its input records.
+std::optional<metadata::actor_definition> find_posting_actor(admin_client& admin, const std::string& name) {
   const auto target = admin_requests::find_recovery_target(admin, name);
-  return target && target->actor.type == "http" ? std::optional{target->actor} : std::nullopt;
+  if (!target || !operations::read_traits(admin, target->actor).posts_records)
+    return std::nullopt;
+  return target->actor;
 }
 
 void add_posted_record(json& line, std::string_view argument) {
@@ -46,7 +49,7 @@ void add_posted_record(json& line, std::string_view argument) {
 void print_calls(const std::vector<application_support::listed_call>& calls, const open_calls_arguments& arguments,
                  const streams& to, admin_client& admin) {
   const auto is_json = arguments.is_json;
-  const auto shows_records = is_json && find_http_actor(admin, arguments.name);
+  const auto shows_records = is_json && find_posting_actor(admin, arguments.name);
   const auto now_ms = admin_requests::wall_ms_of(admin);
   auto seconds = [](std::int64_t span_ms) { return std::to_string(std::max<std::int64_t>(span_ms, 0) / 1'000) + " s"; };
   text_table table;
@@ -89,7 +92,7 @@ int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, 
   if (calls->empty())
     return report(to, "no open call of actor '" + arguments.name + "' matches; `troupe actor calls` lists them");
   auto count = [&] { return std::to_string(calls->size()) + (calls->size() == 1 ? " call" : " calls"); };
-  if (const auto actor = find_http_actor(admin, arguments.name); actor && actor->dead_letter_topic.empty())
+  if (const auto actor = find_posting_actor(admin, arguments.name); actor && actor->dead_letter_topic.empty())
     report(to, "warning: the actor has no dead_letter_topic, so cancelled records are dropped");
   if (!arguments.is_dry_run) {
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "This cancels " + count() + ". Type yes to continue: "))

@@ -1,6 +1,7 @@
 #include "cli/topology/own_types.hpp"
 
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "cli/program.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/own_type.hpp"
@@ -19,6 +20,20 @@ bool is_own_in_cluster(const config::actor_entry& entry, const topology::cluster
          || std::ranges::any_of(actual.workers, [&](const auto& one) { return is_own_type_of(actor, one.second); });
 }
 
+std::optional<handler_traits> traits_in_program(const metadata::actor_definition& actor) {
+  const auto& types = program_types().types();
+  const auto type = types.find(actor.type);
+  if (type == types.end())
+    return std::nullopt;
+  return type->second.traits_for(actor.options);
+}
+
+std::optional<handler_traits> own_traits(const metadata::actor_definition& actor,
+                                         const topology::cluster_state& actual) {
+  const auto traits = traits_in_program(actor);
+  return traits ? traits : operations::known_traits(actor, actual.programs);
+}
+
 } // namespace
 
 config::mistakes prepare_declared_actors(config::topology& file, const config::topology_request& request) {
@@ -33,7 +48,8 @@ config::mistakes prepare_declared_actors(config::topology& file, const config::t
     const auto has_other_programs =
         request.for_running_cluster || (request.selects_node && has_peers) || has_workers || !actor.nodes.empty();
     for (auto& mistake : prepare_builtin_actor(file, entry, program_types())) {
-      if (!has_other_programs || !may_be_own_type(actor.type) || (actor.type == "lua" && checks_scripts)) {
+      if (!has_other_programs || !may_be_own_type(actor.type)
+          || (checks_scripts && builtin_traits(actor)->runs_script)) {
         errors.push_back(std::move(mistake));
       } else if (!request.for_running_cluster) {
         mistake.hint +=
@@ -68,11 +84,40 @@ config::mistakes resolve_own_types(const config::topology& file, const topology:
       continue;
     }
     actor.options[metadata::own_type_option] = "true";
-    if (desired.builtin_actors.erase(actor.name) > 0) // a program reads lists with commas
+    desired.option_levels.erase(actor.name);
+    if (file.builtin_actors.contains(actor.name)) // a program reads lists with commas
       for (const auto& [key, items] : file.actor_lists.at(actor.name))
         actor.options[key] = strings::join(items, ",");
   }
   return found;
+}
+
+std::optional<handler_traits> declared_traits(const config::topology& file, const metadata::actor_definition& actor) {
+  if (file.builtin_actors.contains(actor.name) && !has_own_type(actor))
+    return builtin_traits(actor);
+  return traits_in_program(actor);
+}
+
+void resolve_traits(const config::topology& file, topology::cluster_state& actual, topology::desired_state& desired) {
+  desired.traits.clear();
+  for (const auto& entry : file.actors) {
+    auto& actor = desired.actors.at(entry.definition.name);
+    const auto is_builtin = file.builtin_actors.contains(actor.name) && !has_own_type(actor);
+    const auto stored =
+        actual.actors.find(actual.actors.contains(entry.renamed_from) ? entry.renamed_from : actor.name);
+    if (is_builtin && stored != actual.actors.end())
+      continue_builtin_actor(actor, stored->second);
+    // Scripts are loaded only where that can show a difference.
+    const auto is_changed = stored != actual.actors.end() && stored->second.options != actor.options;
+    auto* const traits_of_builtin = is_changed ? inspect_builtin_actor : builtin_traits;
+    if (const auto traits = is_builtin ? traits_of_builtin(actor) : own_traits(actor, actual))
+      desired.traits[actor.name] = *traits;
+    if (stored == actual.actors.end())
+      continue;
+    const auto builtin = traits_of_builtin(stored->second);
+    if (const auto traits = builtin ? builtin : own_traits(stored->second, actual))
+      actual.traits[stored->first] = *traits;
+  }
 }
 
 } // namespace troupe::command

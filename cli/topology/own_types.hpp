@@ -17,4 +17,11 @@ config::mistakes deferred_mistakes(const config::topology& file, config::actor_e
 config::mistakes resolve_own_types(const config::topology& file, const topology::cluster_state& actual,
                                    topology::desired_state& desired);
 
+/// As far as the file and this program show them.
+std::optional<handler_traits> declared_traits(const config::topology& file, const metadata::actor_definition& actor);
+
+/// After resolve_own_types(): fills in the traits of the declared actors and of those that they replace, and what a
+/// built-in actor keeps from its stored definition.
+void resolve_traits(const config::topology& file, topology::cluster_state& actual, topology::desired_state& desired);
+
 } // namespace troupe::command

@@ -245,6 +245,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   // While a cluster starts, the program with the type may not be up yet.
   if (auto found = resolve_own_types(file, *actual, desired); options.scope == topology::plan_scope::everything)
     made.problems = std::move(found);
+  resolve_traits(file, *actual, desired);
   if (options.scope == topology::plan_scope::everything)
     made.warnings = note_actor_acls(admin, file, options.prune);
   if (options.scope != topology::plan_scope::placement)

@@ -1,5 +1,6 @@
 #include "cli/try/local_topology.hpp"
 
+#include "actors/builtin/builtin_actors.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
@@ -38,13 +39,18 @@ local_topology::local_topology(const std::vector<actor_definition>& actors, cons
                                builtin::lua::trial_settings& scripts)
     : wall_ms_(std::min(times.start_ms, sample_clock_max_ms)), real_ms_(times.real_ms), scripts_(scripts),
       spare_timers_(fired_timers_max) {
-  const testing::test_handler_options options{.start_ms = real_ms_, .is_import = true, .actors = actors};
+  testing::test_handler_options options{.start_ms = real_ms_, .is_import = true, .actors = actors};
+  for (const auto& actor : actors)
+    if (const auto type = types.types().find(actor.type); type != types.types().end())
+      options.traits[actor.name] = type->second.traits_for(actor.options);
+    else if (const auto traits = builtin_traits(actor))
+      options.traits[actor.name] = *traits;
   for (const auto& actor : actors) {
     if (!types.types().contains(actor.type))
       continue;
     const auto type = types.types().at(actor.type).for_options(actor.options);
     actors_.push_back({actor, testing::test_handler{type, actor, options}, actor.outputs, !type.is_stateless(),
-                       actor.type != "aggregate"});
+                       !type.traits().closes_in_rounds});
     if (!actor.dead_letter_topic.empty())
       actors_.back().outputs.push_back(actor.dead_letter_topic);
     for (const auto& topic : actors_.back().outputs)

@@ -16,6 +16,8 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
+#include <ranges>
+
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
@@ -24,8 +26,6 @@ namespace troupe::command {
 
 namespace {
 
-/// The built-in types that use nothing but topics and their own state.
-constexpr std::array<std::string_view, 4> types_without_io{"aggregate", "copy", "delay", "lua"};
 /// The clock of a JSON sample whose first record has no timestamp: 2026-01-01T00:00:00Z.
 constexpr std::int64_t default_sample_time_ms = 1'767'225'600'000;
 
@@ -56,11 +56,13 @@ struct sample_record {
 
 application types_to_try(const config::topology& file, const std::shared_ptr<builtin::lua::trial_settings>& scripts) {
   application builtin_types;
-  builtin_types.add("lua", builtin::lua_trial_type(scripts, file.nodes.front()));
-  add_builtin_actors(builtin_types, file.nodes.front());
+  add_trial_actors(builtin_types, file.nodes.front(), scripts);
   application chosen;
   for (const auto& [name, type] : builtin_types.types())
-    if (std::ranges::count(types_without_io, name) > 0 && !program_types().types().contains(name))
+    if (!program_types().types().contains(name))
+      chosen.add(name, type);
+  for (const auto& [name, type] : program_types().types())
+    if (type.traits_for({}).is_self_contained)
       chosen.add(name, type);
   return chosen;
 }
@@ -76,7 +78,7 @@ result<sample_target> find_sample_target(const std::vector<actor_definition>& ac
     written.insert(actor.dead_letter_topic);
     if (types.types().contains(actor.type))
       inputs.insert(actor.inputs.begin(), actor.inputs.end());
-    if (actor.type != "file_source")
+    if (!builtin_traits(actor).value_or(handler_traits{}).reads_files)
       continue;
     inputs.insert(actor.outputs.begin(), actor.outputs.end());
     if (topic.empty() || std::ranges::count(actor.outputs, topic) > 0)
@@ -87,7 +89,8 @@ result<sample_target> find_sample_target(const std::vector<actor_definition>& ac
       targets.push_back({{input}});
   if (inputs.empty())
     return fail(errc::invalid_argument, "the topology has no actor to try; the types that can be tried are "
-                                            + strings::join(types_without_io, ", ") + " and file_source");
+                                            + strings::join(std::views::keys(types.types()), ", ")
+                                            + " and file_source");
   auto is_another = [&](const sample_target& one) { return one.topics != targets.front().topics; };
   if (targets.empty() || (topic.empty() && std::ranges::any_of(targets, is_another)))
     return fail(errc::invalid_argument,

@@ -50,6 +50,11 @@ public:
   static constexpr bool own_thread = entity_traits.needs_own_thread;
   static constexpr bool survives_bad_records = entity_traits.survives_bad_records;
   static constexpr auto idempotency_retention = entity_traits.idempotency_retention;
+  static constexpr bool passes_time_on = entity_traits.passes_time_on;
+  static constexpr bool ignores_event_time = entity_traits.ignores_event_time;
+  static constexpr bool delays_records = entity_traits.delays_records;
+  static constexpr bool sends_as_calls_end = entity_traits.sends_as_calls_end;
+  static constexpr bool is_self_contained = entity_traits.is_self_contained;
 
   void migrate([[maybe_unused]] int from, [[maybe_unused]] context& in) const {
     if constexpr (migrates<T>)

@@ -18,6 +18,12 @@
 //     static constexpr bool keeps_keyless_records = true;             // key_of() is only for records with a key
 //     std::optional<std::string> forwarded_value(const troupe::message&); // after key_of(): a smaller value to forward
 //
+//     static constexpr bool passes_time_on = true;                    // these five: see <troupe/handler_traits.hpp>
+//     static constexpr bool ignores_event_time = true;
+//     static constexpr bool delays_records = true;
+//     static constexpr bool sends_as_calls_end = true;
+//     static constexpr bool is_self_contained = true;
+//
 //     static constexpr int concurrency = 64;                          // calls of prepare() at a time; declare both
 //     T prepare(const troupe::message&) const;                        // ahead of the record's turn, on other threads
 //     void operator()(const troupe::message&, T, troupe::context&);   // in order; without the T if it is void
@@ -36,6 +42,7 @@
 
 #include <troupe/context.hpp>
 #include <troupe/error.hpp>
+#include <troupe/handler_traits.hpp>
 
 #include <algorithm>
 #include <concepts>
@@ -76,37 +83,6 @@ constexpr int handler_concurrency_max = 1'024;
 /// What key_of() returns: encoded as the key of a record.
 struct new_key {
   std::string bytes;
-};
-
-/// What a handler's type declares about itself.
-struct handler_traits {
-  bool is_stateless = false;
-  bool needs_own_thread = false;
-  int concurrency = 0;       ///< 0: it has no prepare()
-  bool keeps_time = false;   ///< it has stored timers or windows
-  bool repartitions = false; ///< it has key_of()
-  int version = 1;
-  bool is_entity = false;
-  std::chrono::milliseconds idempotency_retention = std::chrono::hours{24};
-  std::span<const std::string_view> message_types{};
-  bool takes_any_record = true;
-  bool has_time_of = false;
-  bool survives_bad_records = false;
-  bool keeps_keyless_records = false;
-  /// With key_of(): its results do not depend on the order of a key's records, so they are not merged by time.
-  bool ignores_order = false;
-  /// Its watermark moves only once all records that have entered are handled, so a backlog may be unsorted.
-  bool closes_in_rounds = false;
-  /// Unless the definition sets `timestamps`, an output has the time of its record or timer.
-  bool passes_time_on = false;
-  /// Its timers hold back records. The windows of later actors wait for a timer from this long before it is due.
-  std::chrono::milliseconds timer_lead{0};
-
-  constexpr bool takes(std::string_view type) const {
-    return takes_any_record || std::ranges::count(message_types, type) > 0;
-  }
-  /// Each key has one instance as its home.
-  constexpr bool is_keyed() const noexcept { return is_entity || (repartitions && !is_stateless); }
 };
 
 namespace detail {
@@ -406,7 +382,14 @@ constexpr handler_traits traits_of() {
   }
   if constexpr (requires { T::idempotency_retention; })
     traits.idempotency_retention = T::idempotency_retention;
+  traits.takes_timers = takes_timers<T>;
+  traits.has_windows = takes_windows<T>;
   traits.keeps_time = takes_timers<T> || takes_windows<T>;
+  traits.passes_time_on = requires { requires T::passes_time_on; };
+  traits.ignores_event_time = requires { requires T::ignores_event_time; };
+  traits.delays_records = requires { requires T::delays_records; };
+  traits.sends_as_calls_end = requires { requires T::sends_as_calls_end; };
+  traits.is_self_contained = requires { requires T::is_self_contained; };
   if constexpr (prepares<T>) {
     static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");
     traits.concurrency = static_cast<int>(T::concurrency);
@@ -463,6 +446,9 @@ public:
   handler_type with_traits(trait_source adjust) const;
   /// The type with those tasks and traits. If adding the tasks throws, so does the creation of each handler.
   handler_type for_options(const option_map& options) const;
+  /// Only its traits.
+  handler_traits traits_for(const option_map& options) const;
+  bool traits_depend_on_options() const noexcept { return trait_source_ != nullptr; }
 
 private:
   friend class application;

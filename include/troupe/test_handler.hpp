@@ -33,9 +33,10 @@ struct made_call {
 };
 
 struct test_handler_options {
-  std::int64_t start_ms = 1'800'000'000'000; ///< of the virtual clock
-  bool is_import = false;                    ///< records do not move the watermark, so none is late
-  std::vector<actor_definition> actors{};    ///< further actors that the handler may tell
+  std::int64_t start_ms = 1'800'000'000'000;      ///< of the virtual clock
+  bool is_import = false;                         ///< records do not move the watermark, so none is late
+  std::vector<actor_definition> actors{};         ///< further actors that the handler may tell
+  std::map<std::string, handler_traits> traits{}; ///< of those actors, by name; one without an entry may have windows
 };
 
 class test_handler {

@@ -86,7 +86,8 @@ std::string releasing_advice(std::string_view obstacle) {
 } // namespace
 
 std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
-                                        const std::map<std::string, metadata::actor_definition>& actors) {
+                                        const std::map<std::string, metadata::actor_definition>& actors,
+                                        const trait_lookup& traits_of) {
   std::map<std::string, std::string> by_actor;
   std::map<std::string, std::string> gaps;
   for (const auto& host : workers)
@@ -108,7 +109,7 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
   for (const auto& [name, actor] : actors)
     if (auto reason = missing_host(actor, workers); !reason.empty() && !actor.paused)
       by_actor.emplace(name, reason
-                                 + (actor.type == "lua" && !metadata::has_own_type(actor)
+                                 + (traits_of && traits_of(actor).value_or(handler_traits{}).runs_script
                                         ? "; start a node with allow_scripts = true"
                                         : "; start a program that has it, without --no-actors"));
   by_actor.merge(gaps);

@@ -10,14 +10,15 @@ namespace troupe::topology {
 
 namespace {
 
-bool mentions_expired(const metadata::actor_definition& script) {
-  return std::ranges::any_of(to_configs(script), [](const auto& option) {
-    return is_script_text(option.first) && option.second.find("expired") != std::string::npos;
-  });
+std::string option_value(const metadata::actor_definition& actor, std::string_view key) {
+  const auto found = actor.options.find(key);
+  return found == actor.options.end() ? "" : found->second;
 }
 
-std::string script_key(const metadata::actor_definition& script) {
-  return script.options.contains("key") ? script.options.at("key") : "";
+config_map without_tuning(config_map options, const handler_traits& traits) {
+  for (const auto key : traits.tuning_options)
+    options.erase(std::string{key});
+  return options;
 }
 
 worker::actor_graph graph_of(const std::map<std::string, metadata::actor_definition>& actors) {
@@ -57,39 +58,37 @@ std::optional<std::int64_t> planned_retention_ms(const std::string& topic, const
   return retention_ms;
 }
 
-/// A `copy` does whatever `timestamps` says.
-bool inherits_times(const metadata::actor_definition& actor, const desired_state& desired) {
-  const auto is_builtin = desired.builtin_actors.contains(actor.name);
-  const auto does_by_default = is_builtin && (actor.type == "lua" || actor.type == "http");
-  return actor.timestamps == metadata::actor_timestamps::input || (is_builtin && actor.type == "copy")
-         || (does_by_default && !actor.states_default_timestamps);
+bool inherits_times(const metadata::actor_definition& actor, const handler_traits& traits) {
+  return actor.timestamps == metadata::actor_timestamps::input || traits.sends_whole_records
+         || (traits.passes_time_on && !actor.states_default_timestamps);
 }
 
 /// `timestamps` does not change the time of a record that is sent as a whole.
-std::string inherited_time_remedy(const metadata::actor_definition& actor, const std::string& output) {
+std::string inherited_time_remedy(const handler_traits& traits, const std::string& output) {
   auto remedy = "; message.timestamp.type = \"LogAppendTime\" in topic " + output + " gives them the clock's time";
-  if (actor.type == "lua")
-    remedy += ", and so does timestamps = \"now\", except for troupe.send(topic, record)";
-  else if (actor.type == "http")
+  if (traits.passes_time_on && !traits.sends_whole_records)
     remedy += ", and so does timestamps = \"now\"";
+  if (traits.runs_script)
+    remedy += ", except for troupe.send(topic, record)";
   return remedy;
-}
-
-bool delays_from_timestamp(const metadata::actor_definition& actor, const desired_state& desired) {
-  return actor.type == "delay" && desired.builtin_actors.contains(actor.name) && actor.options.contains("after")
-         && !actor.options.contains("time") && !actor.options.contains("time_header");
 }
 
 } // namespace
 
+handler_traits traits_of(const actor_traits& known, const std::string& actor) {
+  const auto found = known.find(actor);
+  return found == known.end() ? handler_traits{} : found->second;
+}
+
 void note_inherited_times(const metadata::actor_definition& actor, const desired_state& desired,
                           const cluster_state& actual, change& what) {
-  if (!inherits_times(actor, desired))
+  const auto traits = traits_of(desired.traits, actor.name);
+  if (!inherits_times(actor, traits))
     return;
   for (const auto& output : actor.outputs) {
     if (planned_config(output, "message.timestamp.type", desired, actual) == "LogAppendTime")
       continue;
-    const auto remedy = inherited_time_remedy(actor, output);
+    const auto remedy = inherited_time_remedy(traits, output);
     const auto kept_ms = planned_retention_ms(output, desired, actual);
     const auto longer = std::ranges::find_if(actor.inputs, [&](const std::string& input) {
       const auto input_ms = planned_retention_ms(input, desired, actual);
@@ -100,7 +99,7 @@ void note_inherited_times(const metadata::actor_definition& actor, const desired
                              + " has a shorter retention than " + *longer
                              + ", so those of an old backlog can be deleted unread" + remedy);
     for (const auto& [name, reader] : desired.actors)
-      if (delays_from_timestamp(reader, desired) && std::ranges::count(reader.inputs, output) > 0)
+      if (traits_of(desired.traits, name).delays_from_timestamp && std::ranges::count(reader.inputs, output) > 0)
         what.details.push_back("note: its outputs have their input's time, from which " + name
                                + " counts its delay, so it sends those of a backlog at once" + remedy);
   }
@@ -108,40 +107,31 @@ void note_inherited_times(const metadata::actor_definition& actor, const desired
 
 bool is_script_text(std::string_view key) { return key == "options.script" || key.starts_with("options.modules."); }
 
-bool is_stateless_script(const metadata::actor_definition& actor) {
-  const auto keeps_state = actor.options.find("keeps_state");
-  return actor.type == "lua" && !has_own_type(actor)
-         && (keeps_state == actor.options.end() || keeps_state->second != "true");
-}
-
-void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what) {
-  if (is_stateless_script(after) && !is_stateless_script(before)) {
-    what.details.emplace_back(
-        "the script has no `state` parameter, so it abandons its state, its timers and the records "
-        "that wait in its repartition topic, and outputs of a backlog can repeat; keep that parameter to prevent this");
-    what.discards_data = true;
-  } else if (after.type == "lua" && mentions_expired(before) && !mentions_expired(after)) {
-    what.details.emplace_back(
-        "warning: the script has no `expired`, so each timer that is still set fails when it is due");
-  }
-  if (after.type == "lua" && !is_stateless_script(before) && !is_stateless_script(after)
-      && script_key(before) != script_key(after)) {
-    what.details.push_back("its state, timers and dead letters, and the records that it has already read, keep their "
-                           "former keys; `troupe actor reset "
-                           + after.name + "` handles the input again");
-    what.discards_data = true;
-  }
-  auto shaping_options = [](config_map options) {
-    for (const auto* key : {"grace", "idle", "late", "optional"})
-      options.erase(key);
-    return options;
-  };
-  if (after.type != "aggregate" || shaping_options(before.options) == shaping_options(after.options))
+void note_unfit_state(const actor_version& before, const actor_version& after, change& what) {
+  if (before.traits.is_stateless)
     return;
-  const std::string state = before.options.contains("window") ? "open windows" : "totals";
-  what.details.push_back("its " + state + " were computed with other options; `troupe actor reset " + after.name
-                         + "` computes them again from the input");
-  what.discards_data = true;
+  auto discard = [&](std::string detail) {
+    what.details.push_back(std::move(detail));
+    what.discards_data = true;
+  };
+  const auto reset = "`troupe actor reset " + after.definition.name + '`';
+  if (after.traits.is_stateless)
+    return discard("it no longer keeps state, so it abandons its state, its timers and the records that wait in its "
+                   "repartition topic, and outputs of a backlog can repeat; first stop its input and run `troupe actor "
+                   "wait "
+                   + before.definition.name + '`');
+  if (before.traits.takes_timers && !after.traits.takes_timers)
+    what.details.emplace_back(
+        "warning: it no longer has `expired`, so each timer that is still set fails when it is due");
+  if (const auto key = after.traits.key_option;
+      !key.empty() && option_value(before.definition, key) != option_value(after.definition, key))
+    discard("its state, timers and dead letters, and the records that it has already read, keep their former keys; "
+            + reset + " handles the input again");
+  if (after.traits.state_depends_on_options
+      && without_tuning(before.definition.options, after.traits)
+             != without_tuning(after.definition.options, after.traits))
+    discard(std::string{before.traits.has_windows ? "its open windows" : "its totals"}
+            + " were computed with other options; " + reset + " computes them again from the input");
 }
 
 bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,

@@ -1,18 +1,23 @@
-// What a plan must know about the built-in actor types, and about chains of actors.
+// What a plan says about an actor because of its traits, and about chains of actors.
 #pragma once
 
 #include "runtime/topology/plan.hpp"
 
 namespace troupe::topology {
 
-/// Whether the actor is a script without state, although nodes report its type as one with keys.
-bool is_stateless_script(const metadata::actor_definition& actor);
+/// Those of a type without any if they are unknown.
+handler_traits traits_of(const actor_traits& known, const std::string& actor);
 
 /// Whether the key of a definition is that of a script, or of one of its modules.
 bool is_script_text(std::string_view key);
 
-/// Marks a change of an aggregate's options or of a script that its stored state does not fit.
-void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
+struct actor_version {
+  const metadata::actor_definition& definition;
+  handler_traits traits;
+};
+
+/// Marks a change that the actor's stored state does not fit.
+void note_unfit_state(const actor_version& before, const actor_version& after, change& what);
 
 /// Says what follows if the actor's outputs have the time of an old input: for a topic that keeps its records for less
 /// time than an input does, and for a `delay` that counts from their timestamps.

@@ -3,6 +3,9 @@
 
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/worker/placement/report.hpp"
+
+#include <troupe/handler_traits.hpp>
 
 #include <map>
 #include <set>
@@ -13,6 +16,16 @@ namespace troupe::topology {
 
 using config_map = std::map<std::string, std::string, std::less<>>;
 using broker_ids = std::vector<std::int32_t>;
+/// By actor. It lacks those whose type neither this program nor a running node describes.
+using actor_traits = std::map<std::string, handler_traits>;
+
+/// Where clients reach a broker.
+struct broker_address {
+  std::string host;
+  std::int32_t port = 0;
+
+  friend bool operator==(const broker_address&, const broker_address&) = default;
+};
 
 struct desired_topic {
   std::int32_t partitions = 0;         ///< 0: the default for a new topic, unchanged for an existing one
@@ -24,8 +37,12 @@ struct desired_node {
   std::string name = {};
   bool is_broker = true;
   bool is_controller = false;
-  config_map settings = {}; ///< broker configs that are read at startup
-  bool joins = false;       ///< such a node cannot be declared a controller, so its vote is left alone
+  config_map settings = {};  ///< broker configs that are read at startup
+  bool joins = false;        ///< such a node cannot be declared a controller, so its vote is left alone
+  bool has_stated_id = true; ///< otherwise its position in the file gives its id
+  std::vector<broker_address> addresses = {}; ///< empty if they are known only once it runs
+  std::string rack = {};
+  std::string data_directory = {};
 };
 
 struct desired_state {
@@ -36,7 +53,7 @@ struct desired_state {
   bool has_all_nodes = false;
   std::vector<metadata::name_filter> linked_topics = {}; ///< what each declared link selects
   std::map<std::string, std::string> former_names = {};  ///< of actors, by the declared name
-  std::set<std::string> builtin_actors = {};             ///< those whose type the program has not replaced
+  actor_traits traits = {};
   /// By built-in actor and option: the metadata.version of the release that added the option to its type.
   std::map<std::string, std::map<std::string, std::int16_t>> option_levels = {};
 };
@@ -62,6 +79,7 @@ struct broker_state {
   config_map settings = {};
   bool is_drained = false;
   bool is_cordoned = false;
+  std::vector<broker_address> addresses = {};
 };
 
 /// Any running node that can host actors.
@@ -79,9 +97,11 @@ struct cluster_state {
   std::map<std::int32_t, broker_state> brokers;
   std::map<std::int32_t, worker_state> workers;
   std::set<std::int32_t> voters;
-  std::set<std::int32_t> caught_up; ///< voters and observers that follow the metadata log
-  std::set<std::string> groups;     ///< needed only if an actor is to be created
-  bool auto_balance = false;        ///< the controller fills and drains brokers itself
+  std::set<std::int32_t> caught_up;               ///< voters and observers that follow the metadata log
+  std::set<std::string> groups;                   ///< needed only if an actor is to be created
+  bool auto_balance = false;                      ///< the controller fills and drains brokers itself
+  actor_traits traits = {};                       ///< needed only for the actors that the file declares or renames
+  std::vector<worker::node_report> programs = {}; ///< with the traits that running nodes report
 };
 
 } // namespace troupe::topology

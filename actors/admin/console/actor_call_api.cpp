@@ -2,6 +2,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/shown_record.hpp"
 #include "actors/application/open_windows.hpp"
+#include "actors/operations/actor_traits.hpp"
 
 #include <troupe/actor_calls.hpp>
 
@@ -82,7 +83,8 @@ result<json> get_open_windows(api_call& call) {
   const auto& arguments = call.arguments;
   const auto limit = arguments.integer<std::size_t>("limit", 100);
   auto windows = application_support::read_open_windows(
-      call.admin, arguments.text("name"), arguments.has("key") ? std::optional{arguments.text("key")} : std::nullopt,
+      call.admin, arguments.text("name"), operations::read_traits(call.admin, arguments.text("name")),
+      arguments.has("key") ? std::optional{arguments.text("key")} : std::nullopt,
       {.limit = limit + 1, .timeout = actor_call_timeout(call)});
   if (!windows)
     return fail(std::move(windows));

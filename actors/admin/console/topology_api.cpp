@@ -4,6 +4,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/worker/failures/diagnostic.hpp"
 
@@ -44,6 +45,7 @@ result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::act
 json actor_json(api_call& call, const metadata::actor_definition& actor,
                 const std::vector<worker::node_report>& workers, std::vector<std::string> problems) {
   std::erase_if(problems, [&](const auto& one) { return !one.starts_with("actor " + actor.name + ": "); });
+  const auto traits = operations::known_traits(actor, workers).value_or(handler_traits{});
   json out(topology::actor_status(actor, workers, actor_lags(call, actor)));
   out.update({{"inputs", actor.inputs},
               {"outputs", actor.outputs},
@@ -51,6 +53,7 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
               {"dead_letter_topic", actor.dead_letter_topic},
               {"paused", actor.paused},
               {"is_queue", actor.is_queue()},
+              {"windows_show_results", traits.windows_show_results},
               {"problems", problems},
               {"warnings", topology::actor_warnings(workers, actor, admin_requests::wall_ms_of(call.admin))}});
   return out;
@@ -93,7 +96,7 @@ result<json> get_topology(api_call& call) {
   if (workers)
     for (const auto& host : *workers)
       out["node_names"][std::to_string(host.node)] = host.name;
-  const auto problems = workers ? topology::actor_problems(*workers, *actors) : std::vector<std::string>{};
+  const auto problems = workers ? operations::actor_problems(*workers, *actors) : std::vector<std::string>{};
   if (!workers)
     out["errors"].push_back("cannot list the actors: " + workers.error().detail);
   else

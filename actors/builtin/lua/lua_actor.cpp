@@ -145,7 +145,12 @@ handler_type script_type_for(const std::shared_ptr<const lua::trial_settings>& t
         traits.is_entity = traits.keeps_time = script_flag(read, "keeps_state");
         traits.is_stateless = !traits.is_entity;
         traits.repartitions = traits.is_entity && read.has("key");
+        traits.takes_timers = traits.is_entity; // only script_takes_timers() can tell for sure
         traits.passes_time_on = true;
+        traits.ignores_event_time = true;
+        traits.is_self_contained = true;
+        traits.runs_script = true;
+        traits.key_option = "key";
       })
       .for_options({{"keeps_state", "true"}}); // so that a node reports the type as one that can be rescaled
 }
@@ -238,6 +243,23 @@ void read_lua_options(option_reader& read, const metadata::actor_definition& act
   script_options_of(read, actor.outputs);
   if (!script_key_of(read).empty() && read.problems().empty() && !script_flag(read, "keeps_state"))
     read.reject("key", "needs a script with state: write `function handle(record, state)`");
+}
+
+std::optional<bool> script_takes_timers(const metadata::actor_definition& actor) {
+  option_reader read{actor.options};
+  auto options = script_options_of(read, actor.outputs);
+  if (!read.problems().empty())
+    return std::nullopt;
+  lua::script loaded{std::move(options)};
+  if (loaded.load())
+    return std::nullopt;
+  return loaded.takes_timers();
+}
+
+void keep_script_an_entity(metadata::actor_definition& actor, const metadata::actor_definition& stored) {
+  option_reader read{stored.options};
+  if (script_flag(read, "keeps_state"))
+    actor.options.try_emplace("keeps_state", "true");
 }
 
 config::mistakes complete_lua_actor(config::actor_entry& entry, config::topology& file) {

@@ -34,6 +34,7 @@ public:
   std::optional<script_failure> load();
   /// Whether handle() has a second parameter, or there is an expired().
   bool keeps_state() const { return keeps_state_; }
+  bool takes_timers() const { return has_expired_; }
   /// Throws std::runtime_error unless this node can read each of the secret files.
   void check_secrets() const { secrets_.check_access(); }
   /// See check_source().

@@ -133,7 +133,8 @@ void describe_workers(const operation_context& context, Result& into) {
          .keyed_types = report.keyed_types,
          .has_tasks = report.has_tasks,
          .own_types = report.own_types,
-         .level = report.level});
+         .level = report.level,
+         .traits = report.traits});
     for (const auto& instance : report.instances)
       add({.node = report.node, .instances = {instance}});
     for (const auto& standby : report.standbys)

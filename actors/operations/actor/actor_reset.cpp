@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::operations {
@@ -70,10 +71,11 @@ std::vector<std::string> reset_warnings(admin_client& admin, const metadata::act
     else if (std::ranges::any_of(*starts, [](const auto& first) { return first.second > offset{0}; }))
       warnings.push_back("the oldest records of topic '" + input
                          + "' are deleted, so the state cannot be rebuilt from it");
-  if (std::ranges::any_of(
-          admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{}), [&](const auto& host) {
-            return (host.has_tasks || actor.type == "http") && std::ranges::count(host.types, actor.type) > 0;
-          }))
+  if (std::ranges::any_of(admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{}),
+                          [&](const auto& host) {
+                            return (host.has_tasks || known_traits(actor, {host}).value_or(handler_traits{}).has_tasks)
+                                   && std::ranges::count(host.types, actor.type) > 0;
+                          }))
     warnings.emplace_back(
         "open calls are dropped, and records that are read again call their tasks again, with new ids");
   for (const auto& [input, position] : fetch_group_commits(admin, actor.name, false).value_or(client::offset_map{}))

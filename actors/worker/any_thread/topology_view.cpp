@@ -1,15 +1,10 @@
 #include "actors/worker/any_thread/topology_view.hpp"
 
 #include "actors/worker/any_thread/actor_topics.hpp"
-#include "runtime/metadata/own_type.hpp"
-
-#include <array>
 
 namespace troupe::worker {
 
 namespace {
-
-constexpr std::array<std::string_view, 5> types_without_windows{"copy", "delay", "file_sink", "http", "lua"};
 
 std::optional<std::int64_t> time_limit_of(std::int64_t config_ms) {
   if (config_ms == no_timestamp_limit_ms)
@@ -50,10 +45,11 @@ topic_limits topic_catalog::known_limits_of(const std::string& topic) const {
   return limits;
 }
 
-actor_graph::actor graph_actor_of(const metadata::actor_definition& definition) {
-  const auto builtin_type = metadata::has_own_type(definition) ? std::string_view{} : std::string_view{definition.type};
-  const auto ignores_timestamps =
-      builtin_type == "aggregate" && (!definition.options.contains("window") || definition.options.contains("time"));
+actor_graph::actor graph_actor_of(const metadata::actor_definition& definition,
+                                  const std::optional<handler_traits>& known_traits) {
+  const auto traits = known_traits.value_or(handler_traits{});
+  // A join needs no closed(), so any type with state may depend on the timestamps of its input.
+  const auto ignores_timestamps = traits.is_stateless || traits.ignores_event_time || traits.has_time_of;
   return {.name = definition.name,
           .inputs = definition.inputs,
           .outputs = definition.outputs,
@@ -63,9 +59,9 @@ actor_graph::actor graph_actor_of(const metadata::actor_definition& definition) 
           .tables = definition.wait_for_upstream ? definition.tables : std::vector<std::string>{},
           .is_singleton = definition.placement == metadata::actor_placement::singleton,
           .waits_for_upstream = definition.wait_for_upstream,
-          .is_delay = builtin_type == "delay",
-          .sends_as_calls_end = builtin_type == "http",
-          .may_have_windows = !ignores_timestamps && std::ranges::count(types_without_windows, builtin_type) == 0};
+          .is_delay = traits.delays_records,
+          .sends_as_calls_end = traits.sends_as_calls_end,
+          .may_have_windows = !ignores_timestamps};
 }
 
 } // namespace troupe::worker

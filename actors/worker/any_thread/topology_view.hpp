@@ -6,6 +6,8 @@
 #include "runtime/metadata/image.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
+#include <troupe/handler_traits.hpp>
+
 namespace troupe::worker {
 
 /// The value of message.timestamp.before.max.ms or .after.max.ms that accepts any timestamp.
@@ -33,6 +35,8 @@ struct topic_catalog {
   bool is_broker = true;
 };
 
-actor_graph::actor graph_actor_of(const metadata::actor_definition& definition);
+/// An actor whose traits are unknown may have windows.
+actor_graph::actor graph_actor_of(const metadata::actor_definition& definition,
+                                  const std::optional<handler_traits>& known_traits);
 
 } // namespace troupe::worker

@@ -6,6 +6,7 @@ namespace troupe {
 handler_type handler_type::with_tasks(task_source add) const {
   auto type = *this;
   type.task_source_ = std::move(add);
+  type.traits_.has_tasks = true;
   return type;
 }
 
@@ -15,10 +16,16 @@ handler_type handler_type::with_traits(trait_source adjust) const {
   return type;
 }
 
+handler_traits handler_type::traits_for(const option_map& options) const {
+  auto traits = traits_;
+  if (trait_source_)
+    trait_source_(traits, options);
+  return traits;
+}
+
 handler_type handler_type::for_options(const option_map& options) const {
   auto type = *this;
-  if (trait_source_)
-    trait_source_(type.traits_, options);
+  type.traits_ = traits_for(options);
   if (!task_source_)
     return type;
   try {

@@ -5,6 +5,7 @@
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/wire/alter_configs.hpp"
+#include "runtime/worker/placement/reported_traits.hpp"
 
 namespace troupe::worker {
 
@@ -13,6 +14,14 @@ namespace {
 constexpr std::chrono::seconds own_type_retry{2};
 
 } // namespace
+
+std::map<std::string, std::vector<std::string>> traits_to_report(const worker_settings& settings) {
+  std::map<std::string, std::vector<std::string>> traits;
+  for (const auto& [name, type] : settings.types.types())
+    if (std::ranges::count(settings.own_types, name) > 0 && !type.traits_depend_on_options())
+      traits[name] = trait_names(type.traits());
+  return traits;
+}
 
 type_resolver::type_resolver(caf::event_based_actor* self, const worker_settings& settings,
                              std::function<void()> on_change)
@@ -26,8 +35,8 @@ void type_resolver::on_peer_status(const peer_status& status) {
 }
 
 void type_resolver::on_report(const node_report& report) {
-  if (auto& known = programs_[report.node]; known.own_types != report.own_types) {
-    known = {.name = report.name, .own_types = report.own_types};
+  if (auto& known = programs_[report.node]; known.own_types != report.own_types || known.traits != report.traits) {
+    known = {.name = report.name, .own_types = report.own_types, .traits = report.traits};
     on_change_();
   }
 }
@@ -47,6 +56,19 @@ bool type_resolver::resolves_here(const metadata::actor_definition& actor) {
 std::string type_resolver::mismatch(const metadata::actor_definition& actor) const {
   const auto is_builtin = settings_.check_builtin && std::ranges::count(settings_.own_types, actor.type) == 0;
   return is_builtin ? settings_.check_builtin(actor) : "";
+}
+
+std::optional<handler_traits> type_resolver::traits_of(const metadata::actor_definition& actor) const {
+  if (const auto builtin = settings_.builtin_traits ? settings_.builtin_traits(actor) : std::nullopt)
+    return builtin;
+  const auto& types = settings_.types.types();
+  const auto is_another_programs = has_own_type(actor) && std::ranges::count(settings_.own_types, actor.type) == 0;
+  if (const auto type = types.find(actor.type); type != types.end() && !is_another_programs)
+    return type->second.traits_for(actor.options);
+  for (const auto& [node, program] : programs_)
+    if (const auto reported = reported_traits(actor, program))
+      return reported;
+  return std::nullopt;
 }
 
 /// If the request fails, the definition still lacks the option when it is resolved again.

@@ -43,6 +43,8 @@ struct worker_settings {
   /// Why a built-in type must not start this actor, or nothing.
   std::function<std::string(const metadata::actor_definition&)> check_builtin{};
   std::shared_ptr<const metadata::topic_defaults> topic_defaults{}; ///< null: the limits of topics are unknown
+  /// Of an actor of a built-in type, also of one that this node does not run.
+  std::function<std::optional<handler_traits>(const metadata::actor_definition&)> builtin_traits{};
 };
 
 caf::actor spawn_worker(caf::actor_system& system, worker_settings settings);

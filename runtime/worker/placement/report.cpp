@@ -128,6 +128,8 @@ void to_json(nlohmann::json& out, const node_report& report) {
     out["own_types"] = report.own_types;
   if (!report.messages.empty())
     out["messages"] = report.messages;
+  if (!report.traits.empty())
+    out["traits"] = report.traits;
   if (report.has_tasks)
     out["has_tasks"] = true;
 }
@@ -142,6 +144,7 @@ void from_json(const nlohmann::json& in, node_report& report) {
   report.keyed_types = in.value("keyed_types", std::vector<std::string>{});
   report.own_types = in.value("own_types", std::vector<std::string>{});
   report.messages = in.value("messages", decltype(report.messages){});
+  report.traits = in.value("traits", decltype(report.traits){});
   report.level = in.value("level", std::int16_t{0});
   report.has_tasks = in.value("has_tasks", false);
   report.crashed = in.value("crashed", std::vector<crashed_record>{});

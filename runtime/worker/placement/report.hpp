@@ -116,6 +116,8 @@ struct node_report {
   bool has_tasks = false;
   std::vector<std::string> own_types{}; ///< those of `types` that the program has added itself
   std::int16_t level = 0;               ///< the highest metadata.version that its release supports
+  /// By own type, unless they depend on an actor's options; see reported_traits.hpp.
+  std::map<std::string, std::vector<std::string>> traits{};
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

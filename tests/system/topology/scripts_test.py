@@ -160,8 +160,27 @@ def results_equal_a_model_through_kills_a_rescale_and_a_change():
         path.write_text(path.read_text().replace("options.script", 'options.key = "user"\noptions.script', 1))
         for text in ("former keys", "DISCARDS DATA"):
             check_contains(site.run("plan", path).text, text)
-        stateless = topology(site.folder, "function handle(record) end", LETTERS, 5)
+        stateless = topology(site.folder, "function handle(record) end", LETTERS + "options.keeps_state = false\n", 5)
         check_contains(site.run("plan", stateless).text, "abandons its state")
+
+
+@cases.background
+def a_script_that_loses_its_state_in_a_backlog_sends_each_output_once():
+    count = 4000
+    script = "function handle(%s) for _ = 1, %d do end troupe.send('out', record.key, '%s') end"
+    with new_node(allow_scripts="true") as site:
+        path = topology(site.folder, script % ("record, state", 1_000_000, "first"), partitions=3)
+        site.run("apply", path)
+        # Most keys are forwarded, which goes ahead of the slow handler.
+        site.produce("in", [f"{key}:1" for key in range(count)], "-k", ":", "--partition", 0)
+        process.wait_until(lambda: rows(site, "out"), 60, "the first outputs", 0.2)
+        topology(site.folder, script % ("record", 0, "second"), partitions=3)
+        site.run("apply", path)
+        site.run("actor", "wait", "a", deadline_s=120)
+        sent = rows(site, "out")
+        check_equal({row["value"] for row in sent}, {"first", "second"}, "the scripts that shared the backlog")
+        check_equal(sorted(int(row["key"]) for row in sent), list(range(count)), "the keys of the outputs")
+        site.run("plan", path, "--check")
 
 
 @cases.background

@@ -68,7 +68,7 @@ function Windows({ name, topic }) {
 }
 
 /** @param {Actor} actor */
-export function windowsCard({ name, type, configs, outputs }) {
+export function windowsCard({ name, windows_show_results, configs, outputs }) {
   const topic = outputs.find(one => one !== configs["options.late"]);
-  return type === "aggregate" && configs["options.window"] && topic && h(Windows, { key: topic, name, topic });
+  return windows_show_results && topic && h(Windows, { key: topic, name, topic });
 }

@@ -71,12 +71,13 @@ CAF_TEST(new options of an aggregate are marked unless its state fits them) {
   actual.workers[1].types.insert("aggregate");
   actual.topics["a-changelog"] = actual.topics["t"];
   auto& actor = desired.actors["a"] = actual.actors["a"] = {"a", "aggregate", {"t"}};
-  desired.builtin_actors = {"a"};
+  static constexpr std::string_view tuning_options[] = {"grace"};
+  desired.traits["a"] = {.state_depends_on_options = true, .tuning_options = tuning_options};
   actor.options = {{"grace", "1s"}};
   CAF_CHECK(summary().starts_with("~a["));
   actor.options = {{"sum", "bytes"}};
   CAF_CHECK(summary().starts_with("~a![") && summary().find("troupe actor reset a") != std::string::npos);
-  desired.builtin_actors.clear();
+  desired.traits["a"] = {};
   CAF_CHECK(summary().starts_with("~a["));
 }
 
@@ -85,7 +86,6 @@ CAF_TEST(an option is refused while an older node would ignore it) {
     host.level = 15;
   actual.workers[1].level = 16;
   auto& actor = desired.actors["a"] = {.name = "a", .type = "copy", .inputs = {"t"}, .options = {{"drop", "password"}}};
-  desired.builtin_actors = {"a"};
   desired.option_levels["a"]["drop"] = 16;
   CAF_CHECK_EQUAL(summary(), "?actor a options.drop");
   actor.nodes = {"n1"};
@@ -166,10 +166,9 @@ CAF_TEST(tells that can repeat are pointed out) {
   desired.actors["entity"] = actual.actors["entity"] = {"entity", "copy", {"t"}};
   auto& teller = desired.actors["teller"] = {"teller", "copy", {}, {"t"}};
   CAF_CHECK(summary().find("what it tells entity can repeat") != std::string::npos);
-  actual.workers[1].types.insert(teller.type = "aggregate");
-  desired.builtin_actors.insert("teller");
+  desired.traits["teller"] = {.repartitions = true};
   CAF_CHECK(summary().find("+teller") != std::string::npos && summary().find("warning") == std::string::npos);
-  teller.type = "copy";
+  desired.traits.clear();
   teller.guarantee = metadata::actor_guarantee::exactly_once;
   CAF_CHECK(summary().find("warning") == std::string::npos);
 }
@@ -218,7 +217,8 @@ CAF_TEST(what an inherited time means for retention and for a delay is pointed o
   auto says = [this](const char* text) { return summary().find(text) != std::string::npos; };
   for (auto& [id, worker] : actual.workers)
     worker.types = {"lua", "delay"};
-  desired.builtin_actors = {"split", "remind"};
+  desired.traits["split"] = {.passes_time_on = true, .runs_script = true};
+  desired.traits["remind"] = {.delays_records = true, .delays_from_timestamp = true};
   desired.topics["picks"] = desired.topics["reminders"] = {3};
   auto& split = desired.actors["split"] = {"split", "lua", {"t"}, {"picks"}};
   CAF_CHECK(!says("their input's time"));
@@ -235,20 +235,29 @@ CAF_TEST(what an inherited time means for retention and for a delay is pointed o
   for (auto& [id, worker] : actual.workers)
     worker.types = {"copy", "delay"};
   split.type = "copy";
+  desired.traits["split"] = {.passes_time_on = true, .sends_whole_records = true};
   CAF_CHECK(says("message.timestamp.type = \"LogAppendTime\" in topic picks"));
   CAF_CHECK(!says("timestamps = \"now\""));
   desired.topics["picks"].configs["message.timestamp.type"] = "LogAppendTime";
   CAF_CHECK(!says("their input's time"));
 }
 
-CAF_TEST(a script that loses its state parameter is told that outputs can repeat) {
+CAF_TEST(the traits of any type decide whether its state fits a change) {
   for (auto& [id, worker] : actual.workers)
-    worker.types = {"lua"};
-  desired.builtin_actors = {"a"};
-  actual.actors["a"] = desired.actors["a"] = {"a", "lua", {"t"}};
-  actual.actors["a"].options = {{"keeps_state", "true"}};
+    worker.types = {"own"};
+  actual.actors["a"] = desired.actors["a"] = {"a", "own", {"t"}};
+  desired.actors["a"].options = {{"by", "user"}};
   actual.topics["a-changelog"] = actual.topics["t"];
-  CAF_CHECK(summary().find("outputs of a backlog can repeat") != std::string::npos);
+  actual.traits["a"] = desired.traits["a"] = {.takes_timers = true};
+  CAF_CHECK_EQUAL(summary(), "~a[options.by: (none) -> user]");
+  desired.traits["a"] = {};
+  CAF_CHECK(summary().starts_with("~a[") && summary().find("each timer that is still set") != std::string::npos);
+  desired.traits["a"] = {.takes_timers = true, .key_option = "by"};
+  CAF_CHECK(summary().starts_with("~a!") && summary().find("former keys") != std::string::npos);
+  desired.traits["a"] = {.is_stateless = true};
+  CAF_CHECK(summary().starts_with("~a!") && summary().find("abandons its state") != std::string::npos);
+  actual.traits["a"] = {.is_stateless = true};
+  CAF_CHECK_EQUAL(summary(), "~a[options.by: (none) -> user]");
 }
 
 CAF_TEST(inputs of unequal depth and a new type for existing state are pointed out) {

@@ -1,0 +1,36 @@
+#include "actors/operations/actor_traits.hpp"
+
+#include "actors/builtin/builtin_actors.hpp"
+#include "runtime/topology/actor_status.hpp"
+#include "runtime/worker/placement/reported_traits.hpp"
+
+namespace troupe::operations {
+
+std::optional<handler_traits> known_traits(const metadata::actor_definition& actor,
+                                           const std::vector<worker::node_report>& workers) {
+  if (const auto builtin = builtin_traits(actor))
+    return builtin;
+  for (const auto& report : workers)
+    if (const auto reported = worker::reported_traits(actor, report))
+      return reported;
+  return std::nullopt;
+}
+
+std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
+                                        const admin_requests::actors_by_name& actors) {
+  return topology::actor_problems(workers, actors, builtin_traits);
+}
+
+handler_traits read_traits(admin_client& admin, const metadata::actor_definition& actor) {
+  if (const auto builtin = builtin_traits(actor))
+    return *builtin;
+  const auto workers = admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{});
+  return known_traits(actor, workers).value_or(handler_traits{});
+}
+
+handler_traits read_traits(admin_client& admin, const std::string& actor) {
+  const auto definition = admin_requests::find_actor(admin, actor);
+  return definition ? read_traits(admin, *definition) : handler_traits{};
+}
+
+} // namespace troupe::operations

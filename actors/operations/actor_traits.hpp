@@ -1,0 +1,22 @@
+// What a stored actor does, for a program that may not have its type.
+#pragma once
+
+#include "actors/admin_client/actor_admin.hpp"
+
+#include <troupe/handler_traits.hpp>
+
+namespace troupe::operations {
+
+/// Those of its built-in type, or as a node reports them. Nothing if no node does.
+std::optional<handler_traits> known_traits(const metadata::actor_definition& actor,
+                                           const std::vector<worker::node_report>& workers);
+/// As topology::actor_problems().
+std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
+                                        const admin_requests::actors_by_name& actors);
+
+/// As known_traits(), or those of a type without any.
+handler_traits read_traits(admin_client& admin, const metadata::actor_definition& actor);
+/// Likewise, also if there is no such actor.
+handler_traits read_traits(admin_client& admin, const std::string& actor);
+
+} // namespace troupe::operations
