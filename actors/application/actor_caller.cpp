@@ -134,6 +134,7 @@ private:
 
   struct target {
     std::string topic{};
+    std::string caller{}; ///< this client's principal, as the broker knows it
     std::int32_t instances = 0;
     std::int64_t expires_at_ms = INT64_MIN;
     std::vector<std::uint64_t> unsent{};
@@ -274,6 +275,7 @@ private:
         return supervision::run_after(self_, actor_read_retry_time, [this, actor] { write_or_locate(actor); });
       }
       to.topic = response->input_topic;
+      to.caller = response->caller;
       to.instances = response->instances;
       to.expires_at_ms = timer_.now_ms() + actor_location_lifetime_ms;
       write_or_locate(actor);
@@ -295,8 +297,11 @@ private:
         continue;
       }
       outgoing_message record{.key = call.message->key, .value = call.message->value};
-      for (const auto& [key, value] : call.message->headers)
+      for (const auto& [key, value] : call.message->headers) {
         record.headers.push_back({key, value});
+        if (key == idempotency_header && !to.caller.empty())
+          record.headers.push_back({caller_header, to.caller});
+      }
       for (const auto& [key, value] : call.message->further_headers)
         record.headers.push_back({key, value});
       const auto header = worker::ask_header_value(ask_id(id), actor);

@@ -2,8 +2,10 @@
 
 #include "actors/builtin/script_access.hpp"
 #include "actors/worker/handler/instance_time.hpp"
+#include "actors/worker/handler/request_calls.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema/framing.hpp"
+#include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 
 #include <troupe/application.hpp>
@@ -81,9 +83,11 @@ private:
     const auto body = body_of(input, in);
     if (!body)
       return;
+    auto& state = detail::script_access::state_of(in);
+    state.sends_replies_to_outputs = true;
     const auto pending = in.reply_later();
     posted_record posted{pending.id, {}, {}, input.forwarded()};
-    if (auto& state = detail::script_access::state_of(in); state.time().outputs.is_late_replay(state))
+    if (state.time().outputs.is_late_replay(state))
       posted.record.timestamp = in.now(); // its response is sent by a later call
     posted.needs_response = !pending.id.empty() || !in.outputs().empty();
     if (!is_ask(input, in))
@@ -106,8 +110,10 @@ private:
     if (!response.value) // it was unusable, and the actor had no outputs when it made the call
       return;
     const auto has_replied = in.reply(pending_reply{std::string{posted.reply_id}}, *response.value);
-    if (has_replied && posted.topic
-        && std::ranges::count(response.headers, std::string_view{"reply-to"}, &message_header::key) > 0)
+    auto& state = detail::script_access::state_of(in);
+    state.sends_replies_to_outputs = true;
+    const auto reply_topic = posted.header(worker::reply_to_header);
+    if (has_replied && posted.topic && reply_topic && worker::takes_replies(state, *reply_topic))
       return; // the reply has gone to that output
     if (!in.passes_time_on())
       response.timestamp = -1;

@@ -5,6 +5,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/base/file_format.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/worker/asks/requests.hpp"
 
 #include <troupe/messages.hpp>
 
@@ -140,6 +141,9 @@ std::vector<client::new_record> records_of(const route_call& call, const record_
     common.key = bytes::copy_of(*key);
   for (const auto& [name, value] : call.message_headers())
     common.headers.push_back({std::string{name}, bytes::copy_of(value)});
+  if (const auto caller = worker::caller_name(call.client.user.name);
+      !caller.empty() && !call.request.header("idempotency-key").empty())
+    common.headers.push_back({std::string{caller_header}, bytes::copy_of(caller)});
   for (const auto& [name, value] : passed_headers(call.request))
     common.headers.push_back({name, bytes::copy_of(value)});
   const auto body = bytes::copy_of(call.request.body);

@@ -32,7 +32,7 @@ class turn_hold;
 struct ask_options {
   std::chrono::milliseconds timeout{10'000};
   /// At most 255 bytes. A repeat with the same key and value has no effect and gets the first reply, for a day unless
-  /// the actor's type says otherwise. With another value it is an error.
+  /// the actor's type says otherwise. With another value it is an error. Each principal has its own keys.
   std::string idempotency_key{};
   std::string type{};        ///< of the message, for <troupe/messages.hpp>; empty: the name of the value's struct
   std::string traceparent{}; ///< W3C Trace Context; it passes to all that the message causes

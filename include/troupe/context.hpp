@@ -73,7 +73,7 @@ public:
     tell(to.actor, to.key, value);
   }
   /// Tells the key that has told the current record. That actor's first input must be listed in `outputs`. Throws
-  /// std::invalid_argument if it is not, or if no actor has told the record.
+  /// std::invalid_argument if it is not, or if no actor has told the record. It only warns if that actor is gone.
   template <class Value>
   void tell_sender(const Value& value) {
     const auto to = sender();
@@ -81,8 +81,8 @@ public:
                  detail::message_name<Value>());
   }
   /// Answers the current record if it is an ask, once its effects are committed; a later call replaces the answer. If
-  /// the record has a `reply-to` header instead, sends to that topic, which must be listed in `outputs`. Otherwise it
-  /// does nothing. Throws std::length_error above 900,000 bytes.
+  /// the record has a `reply-to` header instead, sends to that topic if it is listed in `replies`, and warns if it is
+  /// not. For any other record it does nothing. Throws std::length_error above 900,000 bytes.
   template <class Value>
   void reply(const Value& value) {
     require_turn();

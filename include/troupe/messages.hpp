@@ -50,6 +50,8 @@ struct codec<pending_reply> {
 /// Any Kafka client may set these.
 constexpr std::string_view type_header = "troupe.type";
 constexpr std::string_view idempotency_header = "troupe.idempotency-key";
+/// The principal to whom the idempotency key belongs, such as User:alice.
+constexpr std::string_view caller_header = "troupe.caller";
 constexpr std::string_view traceparent_header = "traceparent";
 
 namespace detail {

@@ -35,6 +35,7 @@ constexpr std::array actor_option_rows{
     actor_text("type", "The type name under which a program registers the actor, or a built-in type."),
     actor_text("inputs", "The topics to consume. An actor without inputs has one instance.", option_type::list),
     actor_text("outputs", "The topics that the actor produces to.", option_type::list),
+    actor_text("replies", "Those of the outputs that a record's reply-to header may name.", option_type::list),
     actor_choice("mode", "stream,queue",
                  "A stream is handled in order, by partition. In a queue, the instances share the records."),
     actor_number("instances", "1", 1, 1'000, "The number of a queue's workers in the whole cluster."),
@@ -83,10 +84,10 @@ void visit_actor_members(Actor& a, Visitor visit) {
     static_assert(sizeof...(members) == actor_option_rows.size());
     std::size_t row = 0;
     (visit(actor_option_rows[row++], members), ...);
-  }(a.type, a.inputs, a.outputs, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts,
-    a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms,
-    a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes, a.timestamps,
-    a.wait_for_upstream, a.principal, a.paused, a.restart_epoch);
+  }(a.type, a.inputs, a.outputs, a.replies, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart,
+    a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts,
+    a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
+    a.timestamps, a.wait_for_upstream, a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>
@@ -181,6 +182,11 @@ result<void> check_actor(const actor_definition& actor) {
     return valid;
   if (auto valid = check_actor_topics("tables", actor.tables); !valid)
     return valid;
+  if (auto valid = check_actor_topics("replies", actor.replies); !valid)
+    return valid;
+  for (const auto& topic : actor.replies)
+    if (std::ranges::count(actor.outputs, topic) == 0)
+      return fail(errc::invalid_config, "replies names topic '" + topic + "', which must also be listed in outputs");
   return check_actor_topics("outputs", actor.outputs);
 }
 

@@ -61,6 +61,7 @@ struct actor_definition {
   std::int64_t table_max_bytes = 256ll << 20;
   actor_timestamps timestamps = actor_timestamps::now;
   bool wait_for_upstream = false;
+  std::vector<std::string> replies = {}; ///< those of the outputs that a reply-to header may name
 
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;

@@ -73,6 +73,7 @@ struct read_actor_response {
   std::vector<row> rows{};
   std::optional<bytes> next_key{};   ///< of a scan that has met a limit: where it continues
   std::vector<std::string> stores{}; ///< of a get or a scan: those that have entries, and the named one if it exists
+  std::string caller{}; ///< of a locate: the principal that the client writes beside an idempotency key; empty: none
 
   bool operator==(const read_actor_response&) const = default;
 };
@@ -87,6 +88,7 @@ void describe(F& f, read_actor_response& m) {
   f("rows", m.rows);
   f("next_key", m.next_key);
   f("stores", m.stores);
+  f("caller", m.caller, since(0).tagged(0));
 }
 
 template <class F>

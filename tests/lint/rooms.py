@@ -260,6 +260,7 @@ ROOMS = {
         "runtime/memory",
         "runtime/metrics",
         "runtime/worker:placement/report",
+        "runtime/worker:asks/requests",
         "runtime/worker:asks/state_read",
         "actors/scheduler",
         "actors/supervision:latest_value",

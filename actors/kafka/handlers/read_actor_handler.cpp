@@ -4,8 +4,11 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/record/partitioner.hpp"
 #include "runtime/security/acl.hpp"
+#include "runtime/worker/asks/requests.hpp"
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/placement/report.hpp"
+
+#include <troupe/node_options.hpp>
 
 #include <mutex>
 
@@ -96,6 +99,15 @@ std::int32_t actor_instances(const metadata::metadata_image& image, const metada
   return count;
 }
 
+/// Without an authorizer, a program's in-process clients share their keys with the other clients that do not log in.
+std::string idempotency_caller(const operation_context& context) {
+  static const auto native_principal = node_options{}.native_principal;
+  const auto& principal = context.environment.principal.name;
+  if (principal == native_principal && !permissions::are_enforced(context))
+    return {};
+  return std::string{worker::caller_name(principal)};
+}
+
 operation_ptr start_actor_read(const operation_context& context, wire::read_actor_request& request) {
   using wire::error_code;
   auto refuse = [](error_code code, std::string why) { return answer(worker::refuse_read(code, std::move(why))); };
@@ -114,7 +126,8 @@ operation_ptr start_actor_read(const operation_context& context, wire::read_acto
   if (auto problem = worker::check_read(request, instances); !problem.empty())
     return refuse(error_code::invalid_request, problem);
   if (request.kind == wire::actor_read::locate)
-    return answer(wire::read_actor_response{.input_topic = input, .instances = actor->is_queue() ? 0 : instances});
+    return answer(wire::read_actor_response{
+        .input_topic = input, .instances = actor->is_queue() ? 0 : instances, .caller = idempotency_caller(context)});
   if (actor->is_queue())
     return refuse(error_code::invalid_request, "a queue has no stores and keeps no replies");
   if (request.instance < 0) {

@@ -110,6 +110,7 @@ struct call_settings {
   std::shared_ptr<const input_marks> marks{};      ///< as committed before the instance has started; null in a consumer
   bool merges_forwarded = false;                   ///< the intake merges the records of all instances by time
   bool passes_time_on = false;                     ///< as in handler_traits
+  std::string replay_topic{};                      ///< among definition.inputs; empty: the actor reads none
 
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
@@ -135,6 +136,7 @@ struct call_progress {
 struct current_call {
   const message* record = nullptr;                 ///< null in a timer, a window or a hook
   bool has_come_back = false;                      ///< the record is of the repartition topic
+  bool is_from_replay_topic = false;               ///< likewise
   std::optional<std::int64_t> record_time_ms;      ///< the event time of the record, window or event timer
   std::optional<std::int64_t> timer_due_ms;        ///< of a stored timer, by the clock that it was set for
   std::optional<std::string_view> key;             ///< of the record, timer or window
@@ -215,6 +217,7 @@ public:
   std::shared_ptr<const handler_type> type; ///< null in a test_handler, where no task runs
   bool takes_timers = false;                ///< it has expired()
   bool takes_windows = false;               ///< it has closed()
+  bool sends_replies_to_outputs = false;    ///< it sends the same value to all outputs if there is no reply-to header
   timer_queue timers;                       ///< those in memory, which end with it
   std::shared_ptr<void> caller;             ///< behind actor_calls
 

@@ -300,8 +300,14 @@ std::pair<std::string_view, std::string_view> context::sender() const {
   if (space == std::string_view::npos)
     throw std::invalid_argument{"tell_sender(): no actor has told this record"};
   const auto topic = address.substr(0, space);
-  if (std::ranges::count(outputs(), topic) > 0) // any client can write the header
-    return {topic, address.substr(space + 1)};
+  if (std::ranges::count(outputs(), topic) > 0) { // any client can write the header
+    const auto& actors = state_->settings.actors;
+    if (!actors || actors->is_first_input(topic))
+      return {topic, address.substr(space + 1)};
+    warn("tell_sender() sends nothing for " + state_->record_name() + ": topic '" + std::string{topic}
+         + "' is not the first input of an actor");
+    return {};
+  }
   const auto why = "tell_sender(): topic '" + printable(topic) + "' is not among the actor's outputs";
   if (state_->settings.actors && state_->settings.actors->is_first_input(topic))
     worker::throw_instance_fault<std::invalid_argument>(state_->stores, why);
@@ -310,6 +316,8 @@ std::pair<std::string_view, std::string_view> context::sender() const {
 
 void context::tell_encoded(std::string_view topic, std::string_view key, std::string_view value,
                            std::string_view type) {
+  if (topic.empty()) // sender() has refused it
+    return;
   const auto& inputs = state_->settings.definition.inputs;
   const auto address = state_->key && !inputs.empty() ? (inputs.front() + ' ').append(*state_->key) : "";
   const auto awaited = state_->awaited_until_ms > 0 ? std::to_string(state_->awaited_until_ms) : "";

@@ -3,14 +3,18 @@
 //     ask = "" | id        reply-to = topic | for each header: name | "" for null, or '=' and the value
 #include "actors/worker/handler/request_calls.hpp"
 
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/handler/instance_time.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/reply_errors.hpp"
 #include "runtime/worker/asks/requests.hpp"
 
 #include <troupe/handler.hpp>
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::worker {
 
@@ -57,11 +61,36 @@ std::int64_t digest_of(const message& input) {
   return request_digest(input.header(type_header).value_or(""), input.value());
 }
 
-/// The sender chooses the topic, so it must not reach one for which only the actor has the permission.
-std::optional<std::string_view> reply_topic(const call_state& state) {
+/// Until the upgrade is finalized, a node of 0.9.0 may take the instance over. It knows no callers and no `replies`.
+bool may_return_to_0_9(const call_settings& settings) {
+  const auto catalog = settings.actors ? settings.actors->topics() : nullptr;
+  return catalog && catalog->image->level() < metadata::metadata_level::recorded_owners;
+}
+
+/// The header is part of the record's text, so the warning repeats it only if the definition has that name too.
+void warn_of_refused_reply(call_state& state, std::string_view topic) {
+  const auto& actor = state.settings.definition;
+  const auto named = std::ranges::count(actor.outputs, topic) > 0 ? "topic '" + std::string{topic} + "'" : "a topic";
+  auto text = "the reply to " + state.record_name() + " is not sent: its reply-to header names " + named
+              + ", which is not among the actor's `replies`";
+  if (state.warning.empty() && !actor.is_queue())
+    state.warning = std::move(text);
+  else
+    spdlog::warn("actor {}: {}", actor.name, text);
+}
+
+/// A refused topic does not fail the record, or any writer of the input could block the actor with a header.
+std::optional<std::string_view> reply_topic(call_state& state) {
   const auto topic = state.record->header(reply_to_header);
-  if (topic && std::ranges::count(state.settings.definition.outputs, *topic) == 0)
-    throw std::invalid_argument{"the reply-to topic '" + printable(*topic) + "' is not among the actor's outputs"};
+  if (!topic)
+    return std::nullopt;
+  if (!takes_replies(state, *topic)) {
+    warn_of_refused_reply(state, *topic);
+    return std::nullopt;
+  }
+  if (state.settings.definition.replies.empty() && !state.sends_replies_to_outputs)
+    state.warn_once("it replies to topic '" + std::string{*topic}
+                    + "', which must be listed in its `replies` once the upgrade is finalized");
   return topic;
 }
 
@@ -73,7 +102,7 @@ outgoing_message reply_to(const message& input) {
 }
 
 /// Empty if the sender of the current record does not wait.
-std::string reply_address(const call_state& state) {
+std::string reply_address(call_state& state) {
   if (const auto id = ask_id(state, *state.record))
     return sized("", sized(*id));
   const auto topic = reply_topic(state);
@@ -170,7 +199,21 @@ bool is_or_was_ask(const call_state& state, const message& input) {
 
 std::string request_row_of(const call_settings& settings, const message& input) {
   const auto id = settings.has_stores ? input.header(idempotency_header) : std::nullopt;
-  return id && !id->empty() ? idempotent_request_key(input.key(), *id) : "";
+  return id && !id->empty() ? idempotent_request_key(input.key(), input.header(caller_header).value_or(""), *id) : "";
+}
+
+bool may_be_repeat(call_state& state, const std::string& row) {
+  auto& requests = state.stores.table(request_table);
+  return requests.find(row) != nullptr || requests.find(without_caller(row)) != nullptr;
+}
+
+/// The sender chooses the topic, so it must not reach one for which only the actor has the permission.
+bool takes_replies(const call_state& state, std::string_view topic) {
+  const auto& actor = state.settings.definition;
+  if (!actor.replies.empty())
+    return std::ranges::count(actor.replies, topic) > 0;
+  return std::ranges::count(actor.outputs, topic) > 0
+         && (state.sends_replies_to_outputs || may_return_to_0_9(state.settings));
 }
 
 void throw_overloaded(const call_state& state, const std::string& why) {
@@ -193,6 +236,14 @@ request_kind admit_request(call_state& state, context& in) {
   if (key.empty())
     return request_kind::fresh;
   auto earlier = find_request(state.stores, key);
+  if (auto shared_key = without_caller(key); !earlier && shared_key != key) {
+    // The first attempt may have come through a node or a client of 0.9.0, which names no caller.
+    auto shared = find_request(state.stores, shared_key);
+    if ((shared && shared->digest == digest_of(input)) || may_return_to_0_9(state.settings)) {
+      key = std::move(shared_key);
+      earlier = std::move(shared);
+    }
+  }
   if (!earlier) {
     require_request_room(state);
     state.idempotent_key = std::move(key);
@@ -252,9 +303,7 @@ bool detail::awaits_reply(const context& in) {
   const auto& state = *in.state_;
   if (state.record == nullptr || state.has_replied)
     return false;
-  const auto topic = state.record->header(worker::reply_to_header);
-  return state.progress.is_ask
-         || (topic ? std::ranges::count(in.outputs(), *topic) > 0 : !state.idempotent_key.empty());
+  return state.progress.is_ask || state.record->header(worker::reply_to_header) || !state.idempotent_key.empty();
 }
 
 void context::reply_encoded(std::string_view value) {

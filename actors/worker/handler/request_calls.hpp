@@ -18,6 +18,11 @@ bool is_or_was_ask(const call_state& state, const message& input);
 
 /// The row for the record's idempotency key; empty: none.
 std::string request_row_of(const call_settings& settings, const message& input);
+/// Whether admit_request() may find an earlier request for that row.
+bool may_be_repeat(call_state& state, const std::string& row);
+
+/// Whether a reply-to header may name the topic.
+bool takes_replies(const call_state& state, std::string_view topic);
 
 /// Refuses an ask at once, without replacing the handler.
 class request_refused : public std::length_error {

@@ -310,6 +310,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
     auto actor = parse_actor(wanted.name, *after);
     if (!actor)
       return std::move(actor).error();
+    if (!actor->replies.empty() && image().level() < metadata_level::recorded_owners)
+      return {errc::invalid_config, "replies requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     after = to_configs(*actor);

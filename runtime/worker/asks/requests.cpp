@@ -14,6 +14,24 @@ constexpr std::int64_t deletions_retention_ms = 30 * 86'400'000LL;
 
 } // namespace
 
+std::string idempotent_request_key(std::string_view key, std::string_view caller, std::string_view idempotency_key) {
+  if (caller.empty())
+    return sized(key, "k").append(idempotency_key);
+  return sized(key, "c") + sized(caller, idempotency_key);
+}
+
+std::string without_caller(std::string_view request_key) {
+  const auto [key, rest] = split_sized(request_key);
+  if (!rest.starts_with('c'))
+    return std::string{request_key};
+  return idempotent_request_key(key, {}, split_sized(rest.substr(1)).rest);
+}
+
+bool is_idempotent(std::string_view request_key) {
+  const auto rest = split_sized(request_key).rest;
+  return rest.starts_with('c') || rest.starts_with('k');
+}
+
 std::int64_t request_digest(std::string_view type, std::string_view value) {
   return static_cast<std::int64_t>(std::uint64_t{record::murmur2(value) ^ crc32c(type)} << 32 | crc32c(value));
 }

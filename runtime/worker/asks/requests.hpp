@@ -1,6 +1,8 @@
 // Requests that outlive their call: those with an idempotency key, and those whose reply is deferred. Pure.
 //
-//     key = sized(the record's key) | 'k' and the idempotency key, or 'r' and an id of the record
+//     key = sized(the record's key) | 'c', sized(the caller's principal) and the idempotency key
+//                                     or 'k' and an idempotency key without a caller
+//                                     or 'r' and an id of the record
 //     value = expires at | digest | 'R' and the reply, or 'P' and a sized() address for each caller that waits
 //
 // An entity with dead letters has a row with the key sized(its key) | 'd', whose digest counts its deletions.
@@ -25,11 +27,17 @@ struct stored_request {
   std::vector<std::string> callers{};
 };
 
-inline std::string idempotent_request_key(std::string_view key, std::string_view idempotency_key) {
-  return sized(key, "k").append(idempotency_key);
+/// The principal that a record names beside its idempotency key. Empty for the one of all clients without a login.
+inline std::string_view caller_name(std::string_view principal) {
+  return principal == "User:ANONYMOUS" ? std::string_view{} : principal;
 }
+
+/// `caller` is empty if the record names none.
+std::string idempotent_request_key(std::string_view key, std::string_view caller, std::string_view idempotency_key);
+/// The row that the same idempotency key has without a caller, as all had up to 0.9.0.
+std::string without_caller(std::string_view request_key);
 inline std::string single_request_key(std::string_view key, std::string_view id) { return sized(key, "r").append(id); }
-inline bool is_idempotent(std::string_view request_key) { return split_sized(request_key).rest.starts_with('k'); }
+bool is_idempotent(std::string_view request_key);
 
 /// Tells a repeated message from another one.
 std::int64_t request_digest(std::string_view type, std::string_view value);

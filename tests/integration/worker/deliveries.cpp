@@ -53,23 +53,16 @@ CAF_TEST(every kind of letter is replayed once across renames) {
   }
 }
 
-CAF_TEST(letters of timers wait for an input that can take them) {
+CAF_TEST(a replay writes nothing to the input and so also works for a compacted one) {
   metering cluster;
   make_letters(cluster, "throws");
   cluster.set_trouble("none");
-  auto replay_with = [&](const std::string& policy) {
-    CAF_REQUIRE(cluster.admin.alter_configs({.name = "in"}, {{"cleanup.policy", policy}}));
-    auto report = operations::replay_dead_letters(cluster.admin, "a").value();
-    cluster.advance(15s);
-    return std::vector{report.records["in"], report.timers};
-  };
-  using counts = std::vector<std::size_t>;
-  CAF_CHECK_EQUAL(replay_with("compact"), (counts{2, 3}));
-  CAF_CHECK_EQUAL(replay_with("compact"), (counts{0, 3}));
-  CAF_CHECK_EQUAL(operations::count_waiting_letters(cluster.admin, cluster.actor).value(), 3U);
-  CAF_CHECK_EQUAL(replay_with("delete"), (counts{3, 0}));
-  CAF_CHECK_EQUAL(replay_with("delete"), (counts{0, 0}));
+  CAF_REQUIRE(cluster.admin.alter_configs({.name = "in"}, {{"cleanup.policy", "compact"}}));
+  const auto ends = cluster.admin.list_offsets("in", admin_client::latest).value();
+  CAF_CHECK_EQUAL(operations::replay_dead_letters(cluster.admin, "a").value().records["in"], 5U);
+  cluster.advance(15s);
   CAF_CHECK_EQUAL(cluster.deliveries("bad"), 5);
+  CAF_CHECK(cluster.admin.list_offsets("in", admin_client::latest).value() == ends);
 }
 
 CAF_TEST(nothing revives a deleted entity) {

@@ -110,7 +110,10 @@ CAF_TEST(a read right after a resume waits for the instance) {
 
 CAF_TEST(an entity tells another and a Kafka client asks with a header) {
   bank cluster;
-  cluster.place([](auto& actor) { actor.outputs = {"in", "out"}; });
+  cluster.place([](auto& actor) {
+    actor.outputs = {"in", "out"};
+    actor.replies = {"out"};
+  });
   CAF_CHECK_EQUAL(cluster.ask("ada", "gift"), "");
   CAF_CHECK(cluster.run_until([&] { return cluster.client().get<int>("a", "friend").value() == 7; }));
   producer outside{cluster.client()};
@@ -119,9 +122,11 @@ CAF_TEST(an entity tells another and a Kafka client asks with a header) {
   auto replies = cluster.records("out");
   CAF_REQUIRE_EQUAL(replies.size(), 1u);
   CAF_CHECK(replies[0].value() == "3" && replies[0].header("id") == "17" && !replies[0].header("reply-to"));
-  outside.send("in", {.key = "bob", .value = "3", .headers = {{"reply-to", "dead"}}});
-  CAF_REQUIRE(outside.flush());
-  CAF_CHECK(cluster.reports("the reply-to topic 'dead' is not among the actor's outputs"));
+  outside.send("in", {.key = "bob", .value = "3", .headers = {{"reply-to", "in"}}});
+  CAF_REQUIRE(outside.flush() && cluster.commits(4));
+  CAF_CHECK(cluster.reports("names topic 'in', which is not among the actor's `replies`"));
+  CAF_CHECK_EQUAL(cluster.records("in").size(), 4U);
+  CAF_CHECK(cluster.client().get<int>("a", "bob").value() == 6);
 }
 
 CAF_TEST(an entity has a timer and a CAF handle) {

@@ -71,7 +71,7 @@ CAF_TEST(an entity gets the result of prepare) {
 
 CAF_TEST(a returned value is the reply unless the call has replied) {
   shop cluster{{versioned_counter{}}};
-  cluster.place();
+  cluster.place([](auto& actor) { actor.outputs = actor.replies = {"out"}; });
   CAF_CHECK_EQUAL(cluster.client().ask("a", "k", "", {20s}).value(), "returned");
   CAF_CHECK_EQUAL(cluster.client().ask("a", "k", "reply").value(), "replied");
   producer outside{cluster.client()};

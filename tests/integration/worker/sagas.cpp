@@ -101,12 +101,40 @@ CAF_TEST(a reply that nobody awaits is logged) {
 }
 
 CAF_TEST(a deferred reply reaches the topic of a Kafka client) {
-  testing::test_handler box{mailbox{}, {.outputs = {"replies"}}};
+  testing::test_handler box{mailbox{}, {.outputs = {"replies"}, .replies = {"replies"}}};
   box.handle("tested", {"k", "wait", {{"reply-to", "replies"}, {"correlation", "7"}, {"null", std::nullopt}}});
   box.tell("k", "here");
   const auto replies = box.sent("replies");
   CAF_REQUIRE_EQUAL(shown(replies), lines{"- k here"});
   CAF_CHECK(replies[0].header("correlation") == "7" && replies[0].headers().size() == 2 && !replies[0].header("null"));
+}
+
+CAF_TEST(a deferred reply does not reach an output that is not named for replies) {
+  testing::test_handler box{mailbox{}, {.outputs = {"ledger"}}};
+  box.handle("tested", {"k", "wait", {{"reply-to", "ledger"}}});
+  box.tell("k", "here");
+  CAF_CHECK(box.sent("ledger").empty());
+}
+
+CAF_TEST(each caller has its own idempotency keys and repeats what had no caller) {
+  shop cluster{{counting{}}};
+  cluster.place();
+  producer outside{cluster.client()};
+  std::int64_t written = 0;
+  auto count_after = [&](std::string_view caller, std::string_view id, std::string_view value) {
+    outgoing_message record{"k", value, {{idempotency_header, id}}};
+    if (!caller.empty())
+      record.headers.push_back({caller_header, caller});
+    outside.send("in", record);
+    CAF_REQUIRE(outside.flush() && cluster.commits(++written));
+    return cluster.client().get<int>("a", "k").value().value_or(0);
+  };
+  CAF_CHECK_EQUAL(count_after("User:alice", "1", "x"), 1);
+  CAF_CHECK_EQUAL(count_after("User:bob", "1", "x"), 2);
+  CAF_CHECK_EQUAL(count_after("User:alice", "1", "x"), 2);
+  CAF_CHECK_EQUAL(count_after("", "2", "x"), 3); // as 0.9.0 has stored it
+  CAF_CHECK_EQUAL(count_after("User:alice", "2", "x"), 3);
+  CAF_CHECK_EQUAL(count_after("User:bob", "2", "y"), 4);
 }
 
 CAF_TEST(a key has one timer for each name) {
@@ -191,6 +219,7 @@ CAF_TEST(dead letters are sent back once and only to their actor) {
   auto outputs = cluster.contents("out");
   std::ranges::sort(outputs);
   CAF_CHECK_EQUAL(outputs, (lines{"a=bad", "a=good", "other=bad", "other=good"}));
+  CAF_CHECK_EQUAL(cluster.contents("in"), (lines{"k=bad", "k=good"}));
 }
 
 CAF_TEST(a replayed letter counts once through renames and a reset) {

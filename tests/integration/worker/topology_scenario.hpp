@@ -187,6 +187,7 @@ private:
     const auto shares_entry = branches == 2 && merge != merging::causes_first && random_.one_in(4);
     actor_definition end{
         .name = last, .type = last, .outputs = {"out", "replies"}, .guarantee = actor_guarantee::exactly_once};
+    end.replies = {"replies"};
     for (int side = 0; side < branches; ++side)
       end.inputs.push_back(add_branch(side, shares_entry));
     // Two branches may also write one topic. A script has its output in its text.
