@@ -50,8 +50,9 @@ std::string initial_topology(const init_arguments& arguments, const std::filesys
     text += "\n# The credentials of `troupe up`, `plan` and `apply`.\nclient_properties_file = \"client.properties\"\n";
   }
   std::map<std::string, std::int32_t> nodes_on;
-  for (const auto& host : arguments.hosts) {
-    text += "\n[[node]]\nhost = " + config::quoted_value(host) + '\n';
+  for (std::int32_t id = 0; const auto& host : arguments.hosts) {
+    ++id;
+    text += "\n[[node]]\nid = " + std::to_string(id) + "\nhost = " + config::quoted_value(host) + '\n';
     if (!config::is_loopback(host) && !net::canonical_ip(host))
       text += "bind_host = \"::\" # every interface, whatever the name resolves to on that machine\n";
     auto port = static_cast<std::uint16_t>(arguments.ports.admin_port + nodes_on[host]++);

@@ -5,6 +5,7 @@
 #include "cli/topology/file_arguments.hpp"
 #include "cli/topology/own_types.hpp"
 #include "cli/up/run_cluster.hpp"
+#include "cli/up/stored_ids.hpp"
 #include "config/node/host_checks.hpp"
 
 #include <algorithm>
@@ -68,6 +69,10 @@ int bring_up(const up_arguments& arguments, const streams& to) {
       run.nodes.push_back(node);
   if (std::ranges::any_of(run.nodes, [&](auto& node) { return report_foreign_data(to, node); }))
     return exit_usage;
+  if (const auto renumbered = check_stored_ids(*file); !renumbered.empty()) {
+    report(to, renumbered);
+    return exit_usage;
+  }
   if (run.nodes.size() == file->nodes.size() && std::ranges::any_of(run.nodes, &config::node_options::is_controller)) {
     auto found = check_actors_before_start(*file);
     for (const auto& actor : file->actors) // every node runs this program

@@ -43,6 +43,9 @@ result<recovery_plan> plan_recovery_from_bad_entry(storage::file_system& fs, con
                                                    timestamp_ms now);
 result<void> recover(storage::file_system& fs, const recovery_plan& plan);
 
+/// The metadata as a stopped node last had it. It locks the directory meanwhile, and changes nothing.
+result<metadata::image_ptr> read_stored_metadata(storage::file_system& fs, const std::string& directory, node_id node);
+
 struct rejoin_plan {
   std::string directory;
   std::shared_ptr<storage::file_lock> lock;

@@ -372,6 +372,33 @@ def the_files_that_come_along_run_as_they_are(folder):
             check(all(re.match(r"\d{4}-\d\d-\d\dT[\d:.]+Z [^\x1b]+$", line) for line in lines), f"other than plain lines: {lines}")
 
 
+@cases.case
+def deleting_the_first_section_renumbers_no_node(folder):
+    troupe("init", pathlib.Path(folder) / "init")
+    written = (pathlib.Path(folder) / "init/cluster.toml").read_text()
+    check_equal(re.findall(r"^\[\[node]]\nid = (\d)$", written, re.M), ["1", "2", "3"], "the ids that init writes")
+
+    ports = [process.free_port() for _ in range(3)]
+    sections = [f'listen = "127.0.0.1:{port}"\npeer_listener = "127.0.0.1:{process.free_port()}"\n' for port in ports]
+    top = 'admin_listener = "off"\n'
+    shortened = "[[node]]\n".join([top, *sections[1:]])
+    with Up(folder, "numbered", "[[node]]\n".join([top, *sections])) as up:
+        up.wait_for("all nodes are ready", 30)
+        changed, server = up.folder / "changed.toml", f"127.0.0.1:{ports[1]}"
+        changed.write_text(shortened)
+        for command in ("plan", "apply"):
+            refusal = troupe(command, changed, "--server", server, code=2).text
+            check("has the address of broker 2" in refusal and "write id = 3" in refusal, refusal)
+        changed.write_text("[[node]]\n".join([top, "id = 2\n" + sections[1], "id = 3\n" + sections[2]]))
+        plan = troupe("plan", changed, "--server", server).text
+        check("node 1" in plan and "remove from the controller quorum" in plan, plan)
+        up.signal()
+        check_equal(up.code(40), 0, "exit code")
+    with Up(folder, "renumbered", shortened, data=up.data) as up:
+        check_equal(up.code(), 2, "exit code with renumbered nodes")
+        check("write id = 2" in up.text() and "started" not in up.text(), up.text())
+
+
 if __name__ == "__main__":
     os.environ.pop("TROUPE_SERVER", None)
     main(cases, process.workdir("up"))
