@@ -3,6 +3,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/failures/diagnostic.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
@@ -84,6 +85,30 @@ private:
     return {};
   }
 
+  /// The partitions of NAME-replay that have had a letter count as inputs.
+  result<void> list_replays(worker::actor_view& view, worker::listed_ends& listed) {
+    const auto topic = metadata::owned_topic(actor_.name, metadata::topic_role::replay);
+    auto is_of_topic = [&](const auto& one) { return one.first.topic == topic; };
+    if (!has_replay_topic_)
+      has_replay_topic_ =
+          !actor_.dead_letter_topic.empty() && (std::ranges::any_of(*view.commits, is_of_topic) || has_owner(topic));
+    if (!*has_replay_topic_)
+      return {};
+    client::partition_set partitions;
+    return list_ends(topic, partitions, listed).map([&] {
+      std::ranges::copy_if(partitions, std::inserter(view.inputs, view.inputs.end()),
+                           [&](const auto& one) { return listed.ends[one] > offset{0}; });
+    });
+  }
+
+  /// False also for a topic whose configs the user may not read.
+  bool has_owner(const std::string& topic) {
+    const auto configs = admin_.describe_configs({.name = topic});
+    return configs && std::ranges::any_of(*configs, [](const auto& one) {
+             return one.name == metadata::owner_key && !one.value.value_or("").empty();
+           });
+  }
+
   result<void> list_ends(const std::string& topic, client::partition_set& partitions, worker::listed_ends& listed) {
     auto add_to = [&](worker::partition_offsets& ends) {
       return [&](const admin_client::partition_offsets& found) {
@@ -125,6 +150,8 @@ private:
       if (auto found = list_ends(topics[index], index < actor_.inputs.size() ? view.inputs : view.repartition, listed);
           !found)
         return fail(std::move(found));
+    if (auto found = list_replays(view, listed); !found)
+      return fail(std::move(found));
     ends.insert(listed.ends.begin(), listed.ends.end());
     auto work = ask_instances();
     unanswered_ = work ? error{} : work.error();
@@ -172,6 +199,7 @@ private:
   const metadata::actor_definition& actor_;
   const poll_timer& timer_;
   const wait_observer& observe_;
+  std::optional<bool> has_replay_topic_;
   error unanswered_; ///< why the instances have not reported their work
 };
 

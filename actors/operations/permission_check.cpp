@@ -174,8 +174,11 @@ result<void> check_may_replay(admin_client& admin, const std::string& name, cons
                               const replay_report& letters) {
   std::vector<needed_permission> needed{{acl_operation::write, acl_resource::transactional_id, name + "-replay"},
                                         {acl_operation::read, acl_resource::group, group}};
-  for (const auto& [topic, count] : letters.records)
+  for (const auto& topic : letters.written_topics) {
     needed.push_back({acl_operation::write, acl_resource::topic, topic});
+    if (const auto found = application_support::topic_if_any(admin, topic); found && !found->has_value())
+      needed.push_back({acl_operation::create, acl_resource::topic, topic});
+  }
   return check_permissions(admin, needed);
 }
 

@@ -9,6 +9,7 @@ namespace troupe::command {
 struct replay_arguments {
   connection_arguments connection;
   bool is_json = false;
+  bool is_confirmed = false; ///< only `group replay` asks
   std::string name;
   operations::replay_options options;
 

@@ -1,6 +1,7 @@
 // troupe group: its subcommands, and list and delete.
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "actors/operations/queue_readers.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -43,8 +44,29 @@ void add_reset(CLI::App& group, invocation& chosen) {
   reset->add_flag("--queue", reset.arguments->is_queue, "Create a missing group as a share group");
 }
 
+/// The other groups that would get the selected jobs.
+result<std::set<std::string>> groups_reached_by(const replay_arguments& arguments, admin_client& client) {
+  auto preview = arguments.options;
+  preview.only_checks = true;
+  return operations::replay_queue_letters(client, arguments.name, preview).and_then([&](const auto& letters) {
+    return operations::other_readers(client, arguments.name, letters.written_topics);
+  });
+}
+
 int replay_group_letters(const replay_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.name;
+  const auto others = groups_reached_by(arguments, client);
+  if (!others)
+    return report(to, others.error());
+  auto warnings = [&] {
+    operations::discard_list all;
+    for (const auto& other : *others)
+      all.push_back("group '" + other + "' reads the same topic, so its Kafka clients get the jobs a second time");
+    return all;
+  };
+  const discard_prompt prompt{arguments.is_confirmed, arguments.options.only_checks, arguments.is_json};
+  if (!prompt.allows(to, warnings, &client))
+    return exit_failed;
   auto done = run_replay(arguments, to, client, operations::replay_queue_letters);
   if (done && arguments.options.only_checks)
     done = operations::check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
@@ -52,7 +74,7 @@ int replay_group_letters(const replay_arguments& arguments, const streams& to, a
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)
     if (arguments.is_json)
-      to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}});
+      to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}, {"other_groups", *others}});
     else
       to.out << (arguments.options.only_checks ? "would send " : "sent ") << operations::counted(count, "dead letter")
              << " back to " << topic << '\n';
@@ -81,6 +103,8 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
                                     "  troupe group replay workers --dry-run\n", replay_group_letters);
   replay->add_option("GROUP", replay.arguments->name, "The name of the group")->required();
   replay.arguments->add_to(*replay.app);
+  replay->add_flag("-y,--yes", replay.arguments->is_confirmed,
+                   "Do not ask on a terminal if other groups would get the jobs too");
   for (const auto& added : {forget, config, offsets})
     added
         ->add_option_function<std::string>(

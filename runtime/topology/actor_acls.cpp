@@ -1,5 +1,6 @@
 #include "runtime/topology/actor_acls.hpp"
 
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/placement/report.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
@@ -134,6 +135,11 @@ private:
       add_own_topic(topic, "to take each record to the instance of its key");
       add(acl_operation::remove, acl_resource::topic, topic, "to delete the records that it has handled",
           usage_.is_known);
+    }
+    if (!definition_.dead_letter_topic.empty() && !definition_.inputs.empty()) {
+      const auto topic = metadata::owned_topic(definition_.name, metadata::topic_role::replay);
+      add(acl_operation::read, acl_resource::topic, topic, "to read its replayed dead letters");
+      add(acl_operation::remove, acl_resource::topic, topic, "to delete the letters that it has handled");
     }
   }
 

@@ -3,6 +3,7 @@
 #include "actors/admin/shown_record.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/queue_readers.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 
 namespace troupe::admin {
@@ -72,15 +73,24 @@ result<json> post_letters(api_call& call) {
                                                                        : std::nullopt,
                                            .is_cancelled = [&] { return has_more = !call.has_time(); },
                                            .skips = Skips};
-  return pass_letters(call, arguments.flag("queue"), options).map([&](const operations::replay_report& report) {
-    std::size_t count = 0;
-    for (const auto& [topic, records] : report.records)
-      count += records;
-    return json{{"count", count},
-                {"passed", report.asks + report.orphans},
-                {"warnings", report.warnings},
-                {"has_more", has_more}};
-  });
+  const auto is_queue = arguments.flag("queue");
+  auto report = pass_letters(call, is_queue, options);
+  if (!report)
+    return fail(std::move(report));
+  std::size_t count = 0;
+  for (const auto& [topic, records] : report->records)
+    count += records;
+  json out{{"count", count},
+           {"passed", report->asks + report->orphans},
+           {"warnings", report->warnings},
+           {"has_more", has_more}};
+  if (Skips || !is_queue || !options.only_checks)
+    return out;
+  return operations::other_readers(call.admin, arguments.text("name"), report->written_topics)
+      .map([&](const auto& groups) {
+        out["other_groups"] = groups;
+        return out;
+      });
 }
 
 result<json> post_skip(api_call& call) {

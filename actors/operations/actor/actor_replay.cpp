@@ -3,9 +3,11 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/letter_sender.hpp"
+#include "actors/operations/actor/replay_topic.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
@@ -43,11 +45,32 @@ result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const me
   return inputs;
 }
 
+/// How an actor's letters get back to it.
+struct replay_route {
+  /// Empty until the upgrade is finalized: a node of 0.9.0 reads no such topic, so the letters return to their input.
+  std::string replay_topic{};
+  result<std::vector<std::string>> timer_inputs = std::vector<std::string>{}; ///< by instance
+};
+
+result<replay_route> replay_route_of(admin_client& admin, const metadata::actor_definition& actor) {
+  auto has_owners = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);
+  if (!has_owners)
+    return fail(std::move(has_owners));
+  if (!*has_owners || actor.inputs.empty())
+    return replay_route{.timer_inputs = inputs_for_timers(admin, actor)};
+  auto first_input_for_each = [&](std::int32_t instances) {
+    return std::vector<std::string>(static_cast<std::size_t>(instances), actor.inputs.front());
+  };
+  return replay_route{metadata::owned_topic(actor.name, metadata::topic_role::replay),
+                      replay_partitions(admin, actor).map(first_input_for_each)};
+}
+
 struct replay_target {
   const metadata::actor_definition& actor;
   const worker::input_mark& position; ///< it has the former names
   std::int64_t now_ms = 0;
   const std::vector<std::string>& timer_inputs; ///< by instance
+  const std::string& replay_topic;              ///< as in replay_route
 };
 
 letter_copy copy_for_actor(const replay_target& to, const client::received_record& letter) {
@@ -71,6 +94,9 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
       topic.empty() && (last.contains("troupe.origin.timer") || last.contains("troupe.origin.window"));
   if (is_timer && instance < to.timer_inputs.size())
     topic = to.timer_inputs[instance];
+  if (topic == metadata::owned_topic(author, metadata::topic_role::replay)
+      && last.contains(worker::repartitioned_from_header)) // it has failed again after a replay
+    topic = last[worker::repartitioned_from_header];
   if (topic == metadata::repartition_topic(author))
     topic = metadata::repartition_topic(actor.name);
   if (actor.inputs.empty() && std::ranges::count(actor.outputs, topic) > 0) // a source has no input to take it
@@ -90,23 +116,32 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
       headers.push_back({name, value});
   const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
+  // A forwarded record has its final key, so it returns to the repartition topic.
+  const auto uses_replay_topic =
+      !to.replay_topic.empty() && !topic.empty() && topic != metadata::repartition_topic(actor.name);
+  if (uses_replay_topic) {
+    std::erase_if(headers, [](const auto& one) { return one.key == worker::repartitioned_from_header; });
+    headers.push_back({worker::repartitioned_from_header, topic});
+  }
   // The actor hides this header from its handler, and expects it at the end.
   std::ranges::stable_partition(headers, [](const auto& one) { return one.key != worker::repartitioned_from_header; });
   const auto time_ms = strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1);
   return {topic, worker::to_record({letter.key, letter.value, headers, time_ms, partition}),
-          topic.empty() ? &replay_report::timers : nullptr, is_timer ? std::optional{instance} : std::nullopt};
+          topic.empty() ? &replay_report::timers : nullptr, is_timer ? std::optional{instance} : std::nullopt,
+          uses_replay_topic ? to.replay_topic : ""};
 }
 
 result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor,
-                                     const replay_options& options, const result<std::vector<std::string>>& inputs,
+                                     const replay_options& options, const replay_route& route,
                                      std::int64_t records_max = INT64_MAX) {
   if (actor.is_queue() || actor.dead_letter_topic.empty())
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue; use `troupe group replay " + actor.name + "`"
                                                          : "it has no dead_letter_topic");
+  const auto& inputs = route.timer_inputs;
   const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
   auto copy = [&, now_ms = admin_requests::wall_ms_of(admin)](const auto& letter,
                                                               const auto& mark) -> result<letter_copy> {
-    auto made = copy_for_actor({actor, mark, now_ms, timer_inputs}, letter);
+    auto made = copy_for_actor({actor, mark, now_ms, timer_inputs, route.replay_topic}, letter);
     if (!inputs && made.skipped_as == &replay_report::timers) // only their letters need the permission for this lookup
       return tl::unexpected{inputs.error()};
     return made;
@@ -114,6 +149,7 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   letter_source source{actor.dead_letter_topic, actor.name + "-replay", actor.name, copy, records_max};
   if (const auto lacking = std::ranges::find(timer_inputs, ""); lacking != timer_inputs.end())
     source.timer_instances = static_cast<std::size_t>(lacking - timer_inputs.begin());
+  source.open_replay_topic = [&] { return open_replay_topic(admin, actor); };
   return send_letters(admin, source, options);
 }
 
@@ -194,7 +230,7 @@ result<bool> has_waiting_letters(admin_client& admin, const std::string& group) 
 }
 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
-  return replay_letters(admin, actor, {.only_checks = true}, std::vector<std::string>{}, counted_letters_max)
+  return replay_letters(admin, actor, {.only_checks = true}, replay_route{}, counted_letters_max)
       .map([](const replay_report& report) {
         auto count = report.asks + report.timers + report.orphans;
         for (const auto& [topic, records] : report.records)
@@ -209,7 +245,8 @@ result<replay_report> replay_dead_letters(admin_client& admin, const std::string
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, const replay_options& options) {
   return admin_requests::find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
-    return replay_letters(admin, actor, options, inputs_for_timers(admin, actor)).map_error([&](const error& why) {
+    auto replay = [&](const replay_route& route) { return replay_letters(admin, actor, options, route); };
+    return replay_route_of(admin, actor).and_then(replay).map_error([&](const error& why) {
       return error{why.code, "cannot replay the dead letters of actor '" + name + "': " + why.detail};
     });
   });

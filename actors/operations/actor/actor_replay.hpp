@@ -1,4 +1,5 @@
-// Sends the dead letters of an actor or a queue back to the topics and partitions that they came from.
+// Sends dead letters back: an actor's through a topic that it owns, and a queue's to the partitions that they came
+// from.
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
@@ -6,10 +7,13 @@
 #include <troupe/admin.hpp>
 #include <troupe/record_batch.hpp>
 
+#include <set>
+
 namespace troupe::operations {
 
 struct replay_report {
-  std::map<std::string, std::size_t> records{}; ///< by topic
+  std::map<std::string, std::size_t> records{}; ///< by the topic that they came from
+  std::set<std::string> written_topics{};       ///< to which they are sent
   std::size_t timers = 0;                       ///< letters of timers and windows that no input can take
   std::size_t asks = 0;                         ///< whose callers may have repeated them
   std::size_t orphans = 0;                      ///< of a source's outputs, or of a queue whose record is gone

@@ -67,6 +67,7 @@ struct replay_run {
   std::string terms = selection_terms(source, options);
   replay_report report{};
   std::size_t sent = 0;
+  bool is_replay_topic_open = false;
 
   bool is_over() const { return sent == options.count || options.is_cancelled(); }
 };
@@ -116,7 +117,14 @@ private:
     if (!std::exchange(has_passed_letters_, false) && pending_.empty())
       return next;
     const auto copies = std::exchange(pending_, {});
-    return send(copies, next).map([next] { return next; });
+    return open_destination(copies).and_then([&] { return send(copies, next); }).map([next] { return next; });
+  }
+
+  result<void> open_destination(std::span<const pending_copy> copies) {
+    const auto is_needed = std::ranges::any_of(copies, [](const auto& one) { return !one.second.through.empty(); });
+    if (!is_needed || run_.options.only_checks || run_.options.skips || std::exchange(run_.is_replay_topic_open, true))
+      return {};
+    return run_.source.open_replay_topic();
   }
 
   void consider(const client::received_record& letter, letter_copy copy) {
@@ -151,8 +159,10 @@ private:
   result<void> send(std::span<const pending_copy> copies, offset next) {
     auto written = run_.options.only_checks ? result<void>{} : write(copies, next);
     if (written) {
-      for (const auto& [at, copy] : copies)
+      for (const auto& [at, copy] : copies) {
         ++run_.report.records[copy.topic];
+        run_.report.written_topics.insert(copy.destination());
+      }
       run_.sent += copies.size();
     }
     if (written || copies.empty() || !worker::is_fault_of_record({.what = written.error()}))
@@ -180,7 +190,7 @@ private:
     auto progress = progress_;
     for (const auto& [at, copy] : copies) {
       if (!run_.options.skips)
-        transaction.records[copy.topic].push_back(copy.record);
+        transaction.records[copy.destination()].push_back(copy.record);
       progress.refused.erase(at.value());
     }
     client::group_offset position{std::min(first_unsent_, next)};

@@ -13,6 +13,9 @@ struct letter_copy {
   client::new_record record{};
   std::size_t replay_report::*skipped_as = nullptr; ///< null for a letter of another actor or group
   std::optional<std::size_t> timer_instance{};      ///< for a timer or a window, which waits while it has no topic
+  std::string through{};                            ///< the replay topic that takes it instead of `topic`; empty: none
+
+  const std::string& destination() const { return through.empty() ? topic : through; }
 };
 
 struct letter_source {
@@ -24,6 +27,8 @@ struct letter_source {
   std::int64_t records_max = INT64_MAX; ///< to read in each partition
   /// Only the instances below this number have an input that takes timers and windows. Nothing: all have one.
   std::optional<std::size_t> timer_instances{};
+  /// Called once, before the first letter is sent through a replay topic.
+  std::function<result<void>()> open_replay_topic{};
 };
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options);

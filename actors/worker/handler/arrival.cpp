@@ -25,6 +25,8 @@ arrival arrival_of_replay(const call_state& state, const message& input) {
   if (words.size() != 3)
     return arrival::record;
   const auto replayed = input.header(replayed_row_header) ? arrival::replayed_row : arrival::replayed_record;
+  if (is_in_replay_topic(settings, input))
+    return replayed;
   if (words[1] != input.topic()) {
     const auto was_moved =
         words[1] == as_input(settings, input).topic() || words[1] == metadata::repartition_topic(words[0]);
@@ -74,7 +76,8 @@ bool is_foreign(const call_settings& settings, std::string_view key) {
 }
 
 message as_input(const call_settings& settings, const message& input) {
-  const auto topic = is_repartitioned(settings, input) ? input.header(repartitioned_from_header) : std::nullopt;
+  const auto is_in_own_topic = is_repartitioned(settings, input) || is_in_replay_topic(settings, input);
+  const auto topic = is_in_own_topic ? input.header(repartitioned_from_header) : std::nullopt;
   if (!topic)
     return input;
   const auto origin = origin_of(batch_cursor::record_of(input));

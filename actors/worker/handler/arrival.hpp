@@ -19,6 +19,11 @@ enum class arrival : std::uint8_t {
 arrival arrival_of(const call_state& state, const message& input);
 inline bool expects_reply(arrival kind) { return kind == arrival::ask || kind == arrival::reply_to; }
 
+/// Whether the record is of NAME-replay. Apart from its position, it counts as one of the input that it names.
+inline bool is_in_replay_topic(const call_settings& settings, const message& input) {
+  return !settings.replay_topic.empty() && input.topic() == settings.replay_topic;
+}
+
 // --- the repartition topic ---
 
 constexpr std::string_view forwarded_timer_header = "troupe.timer";
@@ -33,6 +38,7 @@ bool must_repartition(const call_settings& settings, const message& input);
 bool is_foreign(const call_settings& settings, std::string_view key);
 
 /// A record of the repartition topic, with the topic, partition and offset that it came from, and only its own headers.
+/// Likewise for one of the replay topic, which keeps its offset.
 message as_input(const call_settings& settings, const message& input);
 
 /// When it was due, if the record is a timer that forward_timer() has sent.

@@ -55,8 +55,8 @@ std::string call_state::record_name() const {
   if (has_come_back)
     return settings.definition.inputs.back() + "-" + std::to_string(settings.instance) + " offset "
            + std::to_string(progress.record_offset);
-  return std::string{record->topic()} + "-" + std::to_string(record->partition()) + " offset "
-         + std::to_string(record->offset());
+  const auto topic = is_from_replay_topic ? std::string_view{settings.replay_topic} : record->topic();
+  return std::string{topic} + "-" + std::to_string(record->partition()) + " offset " + std::to_string(record->offset());
 }
 
 diagnostic call_state::quoting(std::string summary, std::string text) const {

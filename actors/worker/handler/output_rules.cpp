@@ -89,7 +89,7 @@ void output_rules::follow(const call_settings& settings) {
   const auto& actor = settings.definition;
   if (const auto catalog = settings.actors->topics(); catalog && catalog != catalog_.lock()) {
     catalog_ = catalog;
-    follow_topics(actor, *catalog);
+    follow_topics(settings, *catalog);
   }
   if (const auto graph = settings.actors->graph(); graph && graph != graph_.lock()) {
     graph_ = graph;
@@ -116,10 +116,11 @@ void output_rules::store(time_mark& mark) const {
   mark.output_floor = floor_;
 }
 
-void output_rules::follow_topics(const metadata::actor_definition& actor, const topic_catalog& catalog) {
+void output_rules::follow_topics(const call_settings& settings, const topic_catalog& catalog) {
+  const auto& actor = settings.definition;
   std::int64_t inputs_after_ms = 0;
   for (const auto& topic : actor.inputs)
-    if (topic != metadata::repartition_topic(actor.name))
+    if (topic != metadata::repartition_topic(actor.name) && topic != settings.replay_topic)
       inputs_after_ms =
           std::max(inputs_after_ms, catalog.likely_limits_of(topic).after_ms.value_or(no_timestamp_limit_ms));
   for (const auto& topic : actor.outputs) {

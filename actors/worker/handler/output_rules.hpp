@@ -48,7 +48,7 @@ private:
     topic_limits known{};  ///< for failing a record
   };
 
-  void follow_topics(const metadata::actor_definition& actor, const topic_catalog& catalog);
+  void follow_topics(const call_settings& settings, const topic_catalog& catalog);
   /// Empty: the clock's time.
   std::optional<event_instant> time_for(const call_state& call, std::string_view topic, event_instant inherited);
 

@@ -145,22 +145,24 @@ bool record_steps::route(const message& input) {
   const auto [needs_key, is_astray, due_ms] =
       route_of(state_, context_, input, {may_need_key, step_.request.is_forwarding});
   if (!needs_key && !is_astray && !due_ms)
-    return state_.has_come_back ? take(as_input(settings, input)) : take(input);
+    return state_.has_come_back || state_.is_from_replay_topic ? take(as_input(settings, input)) : take(input);
   note_origin();
   if (due_ms) {
     due_.expire();
     due_.call_expired({input.key()}, *due_ms);
   } else {
     state_.progress.is_ask.store(arrival_ == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
-    new_key_ = needs_key ? handler_->key_of(input) : std::string{input.key()};
+    const auto original = state_.is_from_replay_topic ? as_input(settings, input) : input;
+    new_key_ = needs_key ? handler_->key_of(original) : std::string{input.key()};
     const auto is_excluded = needs_key && new_key_ == troupe::detail::excluded_key;
     if (needs_key && !is_excluded && traits_.ignores_order && !is_foreign(settings, new_key_))
-      return take(batch_cursor::with_key(input, new_key_));
-    events_.observe_forwarded(input, arrival_);
+      return take(batch_cursor::with_key(original, new_key_));
+    events_.observe_forwarded(original, arrival_);
     if (is_excluded)
       return end_call(&record_steps::record_handled);
-    repartition(state_, input,
-                {new_key_, needs_key ? handler_->forwarded_value(input) : std::nullopt, !step_.request.is_forwarding});
+    repartition(
+        state_, input,
+        {new_key_, needs_key ? handler_->forwarded_value(original) : std::nullopt, !step_.request.is_forwarding});
   }
   record_handled();
   ++step_.result.repartitioned;

@@ -82,6 +82,7 @@ bool stays_without_key(const handler_traits& traits, const message& input) {
 
 record_route route_of(call_state& state, const context& in, const message& input, route_query query) {
   const auto& settings = state.settings;
+  state.is_from_replay_topic = is_in_replay_topic(settings, input);
   // After a rescale, even a key of this instance may have to pass through its former home.
   const auto is_in_transit = settings.forwards && query.is_in_forwarding_lane;
   const auto is_astray = input.has_key() && (is_in_transit || moves_on(settings, input));

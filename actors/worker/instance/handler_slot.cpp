@@ -100,6 +100,7 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   calls.cluster = actor.cluster;
   calls.repartitions = actor.repartitions();
   calls.forwards = actor.forwards;
+  calls.replay_topic = actor.replay_topic;
   calls.is_entity = actor.type.traits().is_entity;
   calls.homes = instance.homes;
   calls.passes_time_on = actor.type.traits().passes_time_on;

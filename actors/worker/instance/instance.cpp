@@ -418,6 +418,8 @@ private:
   void on_committed() {
     if (actor_.has_repartition_topic())
       purger_.committed(actor_.definition.inputs.back(), offsets_.positions());
+    if (!actor_.replay_topic.empty())
+      replay_purger_.committed(actor_.replay_topic, offsets_.positions());
     must_persist_ = true;
     tasks_.committed(); // first, so that a read sees the new calls
     serve_reads();
@@ -507,6 +509,7 @@ private:
                           processor_.advance();
                         }};
   repartition_purger purger_{self_, *actor_.cluster};
+  repartition_purger replay_purger_{self_, *actor_.cluster};
   client::transactional_producer_actor transactions_;
   supervision::child_id transactions_id_ = 0;
   restorer restorer_{settings_.actor, settings_.number, settings_.changelog};

@@ -11,7 +11,7 @@ namespace {
 constexpr std::int64_t transaction_margin_ms = 15'000;
 constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of transaction.max.timeout.ms
 
-/// `inputs` counts the instance's partitions, without that of the repartition topic.
+/// `inputs` counts the instance's partitions, without those of the repartition and replay topics.
 peer_wait peer_wait_of(const instance_settings& instance, std::size_t inputs) {
   const auto& actor = *instance.actor;
   if (!actor.has_lanes())
@@ -20,7 +20,7 @@ peer_wait peer_wait_of(const instance_settings& instance, std::size_t inputs) {
     return actor.type.traits().ignores_order || (instance.homes == 1 && inputs == 1) ? peer_wait::asks
                                                                                      : peer_wait::always;
   for (const auto image = instance.image(); const auto& topic : actor.definition.inputs)
-    if (partition_count(*image, topic) != instance.homes)
+    if (topic != actor.replay_topic && partition_count(*image, topic) != instance.homes)
       return peer_wait::always;
   return inputs > 1 ? peer_wait::from_start : peer_wait::while_forwarding;
 }
@@ -49,15 +49,18 @@ std::shared_ptr<intake> make_intake(const instance_settings& instance) {
              .forwarding_lane = actor.has_lanes() ? forwarding_lane_of(actor, instance.homes) : 0,
              .has_time_of = traits.has_time_of && !traits.ignores_order,
              .partitions = instance.partitions.size()});
-  const auto inputs =
-      static_cast<std::size_t>(std::ranges::count(settings.partitions, false, &lane_settings::is_repartition));
+  auto is_input = [&](const lane_settings& one) {
+    return !one.is_repartition && one.input.topic != actor.replay_topic;
+  };
+  const auto inputs = static_cast<std::size_t>(std::ranges::count_if(settings.partitions, is_input));
+  const auto has_several_topics = topics.size() > (actor.replay_topic.empty() ? 1U : 2U);
   settings.merges = !actor.has_lanes() && (inputs > 1 || actor.repartitions());
   settings.awaits_upstream = actor.definition.wait_for_upstream;
   settings.needs_rounds = instance.image
                           && (settings.awaits_upstream || !instance.tables.empty()
                               || (actor.has_changelog() && inputs > 1 && !actor.repartitions()));
   settings.peers = peer_wait_of(instance, inputs);
-  const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (topics.size() > 1 && inputs > 1);
+  const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (has_several_topics && inputs > 1);
   return is_needed && !settings.partitions.empty() ? std::make_shared<intake>(settings) : nullptr;
 }
 

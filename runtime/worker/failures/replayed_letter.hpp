@@ -1,5 +1,6 @@
-// A dead letter that `troupe actor replay` has sent back to its topic. Whoever has had the original skips it: other
-// actors and consumers of Troupe, and the actor itself after a later reset. Pure.
+// A dead letter that a replay has sent back. That of an actor goes through NAME-replay or NAME-repartition. That of a
+// queue returns to its topic, and so does an actor's below metadata.version 16. There, whoever has had the original
+// skips it: other actors and consumers of Troupe, and the actor itself after a later reset. Pure.
 //
 //     header troupe.replay = actor ' ' topic ' ' the time of the replay
 //
@@ -16,7 +17,7 @@ namespace troupe::worker {
 
 using record::replay_header;
 constexpr std::string_view replayed_row_header = "troupe.replay.row";
-/// Names the input of a record in a repartition topic. Its dead letter keeps it, because the replay returns there.
+/// Names the input of a record in a repartition or replay topic. Its dead letter keeps it, because it returns there.
 constexpr std::string_view repartitioned_from_header = "troupe.input";
 
 inline std::string replay_header_value(std::string_view actor, std::string_view topic, std::int64_t wall_ms) {

@@ -11,7 +11,7 @@ import { preview, RecordDialog } from "../records/record.js";
 
 const POLL_MS = 10000;
 
-/** @typedef {{count: number, passed: number, warnings: string[], has_more: boolean}} Report */
+/** @typedef {{count: number, passed: number, warnings: string[], has_more: boolean, other_groups?: string[]}} Report */
 
 /** @param {string} name @param {boolean} isQueue */
 export const failuresUrl = (name, isQueue) => pageUrl(isQueue ? "queue-failures" : "actor-failures", { name });
@@ -28,12 +28,13 @@ function lettersAction(subject, label) {
     request: fields => ({ ...subject, ...fields }),
     view: (/** @type {Report} */ report) => [
       h("p", null, `${report.has_more ? "At least " : ""}${letters(report)} would be ${isSkip ? "skipped" : "sent back"}.`),
+      report.other_groups?.length ? warning(`Kafka clients in these groups read the same topic, and would get the jobs a second time: ${report.other_groups.join(", ")}.`) : null,
       !isSkip && report.passed > 0 && note(`${plural(report.passed, "other")} cannot be replayed, and would be skipped.`)],
     isPossible: (/** @type {Report} */ report) => report.count + report.passed > 0,
     done: (/** @type {Report} */ report) =>
       [`${isSkip ? "Skipped" : "Sent back"} ${letters(report)}.`, ...report.warnings, report.has_more ? "More are waiting." : ""].join(" "),
   },
-  note(isSkip ? "They stay in their topic, but no later replay sends them back." : "Each is sent back once, to the partition that it came from."),
+  note(isSkip ? "They stay in their topic, but no later replay sends them back." : `Each is sent back once, to ${subject.queue ? "the partition that it came from" : "this actor"}.`),
   input("Key", "key", { placeholder: "All" }));
 }
 
