@@ -161,9 +161,13 @@ http_options::http_options(option_reader& read) : endpoint(read), where(read.con
 }
 
 handler_type http_type(const node_permissions& node) {
-  auto type = handler_type::from([node] {
-                return http_actor{node};
-              }).with_traits([](handler_traits& traits, const auto&) { traits.passes_time_on = true; });
+  auto type =
+      handler_type::from([node] { return http_actor{node}; }).with_traits([](handler_traits& traits, const auto&) {
+        traits.passes_time_on = true;
+        traits.ignores_event_time = true;
+        traits.sends_as_calls_end = true;
+        traits.posts_records = true;
+      });
   // The URL is not part of a call, so correcting it also helps the calls that are open.
   return type.with_tasks([node](application& tasks, const metadata::actor_configs& written) {
     const auto options = valid_http_options(written);

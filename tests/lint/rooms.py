@@ -338,6 +338,7 @@ ROOMS = {
         "runtime/wire",
     ],
     "actors/operations": [
+        "actors/builtin:builtin_actors",
         "actors/application:actor_wait",
         "actors/application:bulk_records",
         "actors/application:committed_state",
@@ -594,7 +595,7 @@ PUBLIC = {
         "timer",
         "windows",
     ],
-    "runtime/worker": ["codec", "entity_ref", "message", "messages", "refusal", "task"],
+    "runtime/worker": ["codec", "entity_ref", "handler_traits", "message", "messages", "refusal", "task"],
     "actors/application": ["actor_calls", "cluster", "entity_request", "test_handler", "troupe"],
     "actors/typed_records": ["avro_codec", "json_optional", "json_schema_codec", "protobuf_codec", "schema_codec"],
     "actors/testing": ["test_cluster", "test_node"],
