@@ -11,9 +11,7 @@ namespace troupe::kafka {
 
 namespace {
 
-bool may_define_actors(const permissions& client) {
-  return client.has(acl_operation::alter, acl_resource::cluster, security::cluster_resource_name);
-}
+bool may_define_actors(const permissions& client) { return client.has(acl_operation::alter, acl_resource::cluster); }
 
 bool may_read_records_of(const permissions& client, const std::string& name) {
   const auto configs = client.image().actors().find(name);

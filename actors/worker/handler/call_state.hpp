@@ -43,9 +43,10 @@ inline std::chrono::milliseconds bounded_delay(std::chrono::milliseconds delay) 
 }
 
 /// Fails the current call for a limit or a mistake in the definition, which never makes its record a dead letter.
+/// `why` is shown to every operator.
 template <class Exception>
 [[noreturn]] void throw_instance_fault(state_store& stores, const std::string& why, bool is_store_full = false) {
-  stores.note_fault({why, {}, is_store_full});
+  stores.note_fault({why, {}, is_store_full, why});
   throw Exception{why};
 }
 
@@ -168,7 +169,7 @@ struct current_step {
   output_buffer outputs;
   client::offset_map manual_commits; ///< by context::commit()
   std::uint64_t late_records = 0;
-  std::string warning;                ///< for the log and the status
+  diagnostic warning;                 ///< for the log and the status
   std::optional<std::string> problem; ///< by context::report_problem()
   bool has_new_replies = false;       ///< a caller waits for the next commit
   bool wants_stop = false;
@@ -195,7 +196,11 @@ public:
   /// "orders-3 offset 17"
   std::string record_name() const;
   /// For the log and the status. Only the first one of an instance's run counts.
-  void warn_once(std::string text);
+  void warn_once(diagnostic text);
+  /// For text that may quote a record. A program outside a node reads the input with its own permissions, and has no
+  /// other place for errors than its log, so there the summary is the full text. Any thread may call it.
+  diagnostic quoting(std::string summary, std::string text) const;
+  diagnostic describe_row(const due_row& row) const { return quoting(row.kind_name(), row.to_string()); }
   /// The stored timers, the windows and the watermark; see instance_time.hpp.
   instance_time& time() { return *time_; }
   watermark& event_time();

@@ -64,8 +64,10 @@ void require_output(worker::call_state& state, std::string_view topic) {
     if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
       throw std::invalid_argument{problem.message()};
   } else if (std::ranges::find(outputs, topic) == outputs.end()) {
-    worker::throw_instance_fault<std::invalid_argument>(state.stores, "topic '" + std::string{topic}
-                                                                          + "' is not among the actor's outputs");
+    // The handler may have taken the name from its record.
+    const auto why = "topic '" + std::string{topic} + "' is not among the actor's outputs";
+    state.stores.note_fault({.error = why, .summary = "the handler sends to a topic that is not among its outputs"});
+    throw std::invalid_argument{why};
   }
 }
 
@@ -88,6 +90,13 @@ void write_log(const worker::call_state& state, const worker::caf_turn* turn, sp
               printable(text));
 }
 
+/// Only in a catch block. `what` names the store or table.
+worker::instance_fault unreadable_fault(const std::string& what, std::string_view key) {
+  return {.error = caught_text(),
+          .context = what + " for key '" + std::string{key.substr(0, quoted_data_max_bytes)} + "': ",
+          .summary = what};
+}
+
 void set_verdict(worker::call_state& state, client::acknowledge_type type) {
   if (!state.verdict)
     worker::throw_instance_fault<std::logic_error>(state.stores,
@@ -100,7 +109,8 @@ void set_verdict(worker::call_state& state, client::acknowledge_type type) {
 decode_error::decode_error(std::string_view expected, std::string_view data, std::string_view reason)
     : std::runtime_error("cannot decode '" + printable(data.substr(0, quoted_data_max_bytes))
                          + (data.size() > quoted_data_max_bytes ? "...' as " : "' as ") + std::string{expected}
-                         + (reason.empty() ? "" : ": ") + std::string{reason}) {}
+                         + (reason.empty() ? "" : ": ") + std::string{reason}),
+      expected_(expected) {}
 
 std::optional<std::string_view> message::header(std::string_view name) const {
   std::optional<std::string_view> last;
@@ -173,8 +183,7 @@ void detail::byte_store::scan(key_kind kind, std::optional<std::string_view> fro
 }
 
 void detail::byte_store::note_unreadable(std::string_view key) const {
-  table_->store().note_fault({caught_text(), "store '" + table_->name() + "' has an unreadable entry for key '"
-                                                 + std::string{key.substr(0, quoted_data_max_bytes)} + "': "});
+  table_->store().note_fault(unreadable_fault("store '" + table_->name() + "' has an unreadable entry", key));
 }
 
 void detail::byte_store::refuse_unreadable(std::string_view key, const std::exception& why) const {
@@ -239,8 +248,7 @@ detail::record_site detail::byte_table::site(bool is_key) const {
 }
 
 void detail::byte_table::note_unreadable(std::string_view key) const {
-  call_->stores.note_fault({caught_text(), "table '" + table_->topic() + "' has an unreadable value for key '"
-                                               + std::string{key.substr(0, quoted_data_max_bytes)} + "': "});
+  call_->stores.note_fault(unreadable_fault("table '" + table_->topic() + "' has an unreadable value", key));
 }
 
 // --- records ---
@@ -414,7 +422,8 @@ const std::vector<std::string>& context::outputs() const { return state_->settin
 const metadata::actor_configs& context::options() const { return state_->settings.definition.options; }
 
 void context::note_unreadable_option(std::string_view key) const {
-  state_->stores.note_fault({caught_text(), "option '" + std::string{key} + "': "});
+  const auto subject = "option '" + std::string{key} + "': ";
+  state_->stores.note_fault({.error = caught_text(), .context = subject, .summary = subject + caught_text()});
 }
 
 } // namespace troupe

@@ -8,6 +8,7 @@
 #include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/record_steps.hpp"
 #include "actors/worker/handler/repartition.hpp"
+#include "runtime/base/secrets.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/memory/free_memory.hpp"
 #include "runtime/worker/state/state_version.hpp"
@@ -29,6 +30,8 @@ constexpr int own_threads_max = 32;
 /// Decoding can take a hundred times a record's size. After records of this size, a pause returns that to the system.
 constexpr std::size_t large_record_bytes = 64 << 10;
 constexpr std::int64_t large_record_pause_ms = 1'000;
+
+constexpr auto handler_failed = "the handler has failed";
 
 std::atomic<int> handlers_with_own_thread{0};
 
@@ -98,10 +101,27 @@ private:
     } catch (const decode_error& thrown) {
       on_undecodable(thrown);
     } catch (const std::exception& thrown) {
-      on_failure({.error = thrown.what()});
+      on_failure({.error = error_of(thrown)});
     } catch (...) {
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
+  }
+
+  /// An error of start() cannot quote a record if the instance has none within reach. It then tells every operator of a
+  /// wrong option or a missing file.
+  diagnostic handler_error(std::string summary, std::string text) const {
+    const auto has_stored_records = state_.stores.size_bytes() > 0 || !state_.settings.definition.tables.empty();
+    if (step_.request.what == step_kind::start && !has_stored_records)
+      return {std::move(text)};
+    return state_.quoting(std::move(summary), std::move(text));
+  }
+
+  diagnostic error_of(const std::exception& thrown) const {
+    if (const auto* undecodable = dynamic_cast<const decode_error*>(&thrown);
+        undecodable != nullptr && !undecodable->expected().empty())
+      return handler_error("cannot decode it as " + undecodable->expected(), thrown.what());
+    const auto is_retry = dynamic_cast<const retry_later*>(&thrown) != nullptr;
+    return handler_error(is_retry ? "the handler has asked for a retry" : handler_failed, thrown.what());
   }
 
   /// On another thread, while this one waits in its signal handler.
@@ -130,7 +150,7 @@ private:
       run_step();
     } catch (const request_refused& thrown) {
       state_.roll_back();
-      state_.warn_once(std::string{"an ask was refused: "} + thrown.what());
+      state_.warn_once(std::string{"an ask was refused: "} + thrown.what()); // it names only limits
       fail_ask(step_.cursor->current(), thrown.what());
       record_handled();
     } catch (const ask_refused& refused) {
@@ -229,8 +249,8 @@ private:
     if (state_.progress.timer != 0)
       return due_.postpone(thrown, step_);
     if (!step_.cursor)
-      return on_failure({.error = thrown.what(), .is_instance_fault = true});
-    step_.result.retry = {thrown.what(), thrown.delay().count()};
+      return on_failure({.error = error_of(thrown), .is_instance_fault = true});
+    step_.result.retry = {error_of(thrown), thrown.delay().count()};
     state_.roll_back();
   }
 
@@ -248,7 +268,7 @@ private:
     else if (is_bad_row_of_intact_handler())
       give_up_row(thrown);
     else
-      on_failure({.error = thrown.what(), .is_undecodable = true});
+      on_failure({.error = error_of(thrown), .is_undecodable = true});
   }
 
   /// Whether nothing but the current call is lost, if the handler's type can go on after it.
@@ -263,9 +283,9 @@ private:
   }
 
   void give_up_row(const decode_error& thrown) {
-    const failed_record failure{1, handler_failure{thrown.what()}.to_string()};
-    undecodable_.add(state_.held_row.to_string(), failure.error);
-    due_.give_up_row(failure, step_);
+    const auto error = handler_failure{error_of(thrown)}.describe();
+    undecodable_.add(state_.describe_row(state_.held_row), error);
+    due_.give_up_row({1, error.with_record_text()}, step_);
     accept_call();
   }
 
@@ -283,8 +303,9 @@ private:
     }
     // A handler that got past unreadable state, and then cannot decode its record, has a bad record.
     if (const auto& fault = state_.stores.fault();
-        fault && (!failure.is_undecodable || failure.error == fault->error)) {
-      failure.error = fault->context + fault->error;
+        fault && (!failure.is_undecodable || failure.error.with_record_text() == without_credentials(fault->error))) {
+      failure.error =
+          handler_error(fault->summary.empty() ? handler_failed : fault->summary, fault->context + fault->error);
       failure.is_instance_fault = true;
       failure.is_undecodable = false;
       if (fault->is_store_full)
@@ -336,9 +357,9 @@ private:
       if (!is_intact || !can_move_on || !is_known_type || !has_failed_alone() || state_.progress.timer != 0)
         throw;
       state_.roll_back();
-      const failed_record failure{1, handler_failure{thrown.what()}.to_string()};
-      undecodable_.add(fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()), failure.error);
-      send_dead_letter(input, failure);
+      const auto error = handler_failure{error_of(thrown)}.describe();
+      undecodable_.add(fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()), error);
+      send_dead_letter(input, {1, error.with_record_text()});
       ++step_.result.undecodable;
       return !step_.result.failed_ask;
     }

@@ -360,8 +360,8 @@ bool context::reply_encoded(const pending_reply& to, std::string_view value) {
   const auto key = worker::request_key_of(to);
   if (worker::complete(*state_, *this, key, value))
     return true;
-  warn("nobody awaits the reply for key '" + std::string{worker::split_sized(key).text}
-       + "': it was given already, is older than idempotency_retention, or belongs to another instance");
+  warn("no caller awaits this reply: it was given already, is older than idempotency_retention, or belongs to another "
+       "instance");
   return false;
 }
 
