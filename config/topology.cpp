@@ -67,7 +67,7 @@ std::vector<std::string_view> known_at_top(const node_reading& node) {
   auto known = node.known_keys();
   for (auto name : names(cluster_option_table()))
     known.push_back(name);
-  for (auto name : {"node", "topic"})
+  for (auto name : {"node", "topic", "topology_name"})
     known.push_back(name);
   for (auto& one : sections)
     known.push_back(one.name);
@@ -247,6 +247,18 @@ void take_section(topology_reading& state, const section& reader, const toml::no
       reader.take(context, *entry);
 }
 
+void take_topology_name(topology_reading& state, const toml::node& node, topology& into) {
+  constexpr std::size_t name_max_bytes = 200;
+  auto is_allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_'
+           || c == '-';
+  };
+  into.name = node.value_exact<std::string>().value_or("");
+  if (into.name.empty() || into.name.size() > name_max_bytes || !std::ranges::all_of(into.name, is_allowed))
+    state.found.push_back({place_of(node.source(), state.source()), "'topology_name' is invalid",
+                           "write a string of 1 to 200 letters, digits, '.', '_' and '-'"});
+}
+
 void take_top(topology_reading& state, const toml::table& table, const topology_request& request, topology& into) {
   auto known = known_at_top(state.top);
   for (auto& [key, node] : flatten(table, known)) {
@@ -264,6 +276,8 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
           take_topic(state, *topic, request.read_topic_option, into);
     } else if (auto* reader = find_section(key.str())) {
       take_section(state, *reader, value, into);
+    } else if (with_underscores(key.str()) == "topology_name") {
+      take_topology_name(state, value, into);
     } else if (key.str() == "node") {
       state.is_cluster = true;
     } else if (!state.top.take(key, value)) {

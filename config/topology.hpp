@@ -81,6 +81,8 @@ struct topology {
   /// By built-in actor and option: the metadata.version of the release that added the option to its type.
   std::map<std::string, std::map<std::string, std::int16_t>> option_levels = {};
   std::set<std::string> granted_actors = {}; ///< those with grant_acls = true
+  std::string name = {};                     ///< its topology_name
+  std::string path = {};                     ///< absolute; empty unless load_topology() has read a regular file
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"

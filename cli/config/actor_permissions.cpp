@@ -107,7 +107,7 @@ public:
     for (const auto& entry : file_.actors)
       if (file_.granted_actors.contains(entry.definition.name))
         for (const auto& need : of(entry))
-          granted.emplace(need.acl, entry.definition.name);
+          granted[need.acl].insert(entry.definition.name);
     return granted;
   }
 
@@ -173,12 +173,10 @@ config::mistake missing_acl_note(const config::topology& file, const config::act
 }
 
 /// Those of the cluster's actors that applying the file leaves.
-admin_requests::actors_by_name remaining_actors(admin_requests::actors_by_name stored, const config::topology& file,
-                                                bool prune) {
-  std::erase_if(stored, [&](const auto& actor) {
-    return prune
-           && std::ranges::none_of(file.actors, [&](const auto& one) { return one.definition.name == actor.first; });
-  });
+admin_requests::actors_by_name remaining_actors(admin_requests::actors_by_name stored, const planning& plan) {
+  if (plan.prune)
+    for (const auto& name : plan.ownership.dropped("actor"))
+      stored.erase(name);
   return stored;
 }
 
@@ -214,43 +212,37 @@ config::mistakes note_closed_topics(const config::topology& file, const actor_gr
            true}};
 }
 
-/// The cluster does not record which ACLs came from a grant, so a file without [[acl]] cannot remove those of a
-/// principal that its actors no longer have.
-config::mistakes note_former_principals(const config::topology& file, const cluster_snapshot& cluster, bool prune) {
-  if (!file.acls.empty())
-    return {};
-  auto future = remaining_actors(cluster.actors, file, prune);
-  for (const auto& entry : file.actors) {
-    future.erase(entry.renamed_from);
-    future[entry.definition.name] = entry.definition;
-  }
-  std::set<std::string> unused;
-  for (const auto& acl : cluster.acls)
-    if (acl.permission == security::acl_permission::allow)
-      unused.insert(acl.principal);
-  for (const auto& [name, actor] : future)
-    for (const auto& principal : principals_of(file, actor))
-      unused.erase(principal);
+/// A grant from before metadata.version 16 has no record until its file is applied, so it cannot end by itself.
+config::mistakes note_unrecorded_grants(const planning& plan, const cluster_snapshot& cluster) {
   config::mistakes notes;
-  for (const auto& [name, actor] : cluster.actors)
-    for (const auto& principal : principals_of(file, actor))
-      if (unused.erase(principal) > 0)
+  for (const auto& entry : plan.file.actors) {
+    const auto& name = entry.definition.name;
+    if (!plan.file.granted_actors.contains(name) || !cluster.actors.contains(name)
+        || plan.ownership.was_recorded(metadata::declared_entry("actor", name)))
+      continue;
+    const auto current = principals_of(plan.file, entry.definition);
+    for (const auto& former : principals_of(plan.file, cluster.actors.at(name))) {
+      auto is_unrecorded = [&](const security::acl_binding& acl) {
+        return acl.principal == former && !plan.ownership.was_recorded(metadata::declared_entry(acl));
+      };
+      if (!current.contains(former) && std::ranges::any_of(cluster.acls, is_unrecorded))
         notes.push_back(
             {{},
-             principal + ", the former principal of actor '" + name + "', keeps its ACLs",
-             "unless it has another use, remove them with `troupe acl remove --principal " + principal + " --all`",
+             former + ", the former principal of actor '" + name + "', keeps its ACLs, because no grant is recorded",
+             "unless it has another use, remove them with `troupe acl remove --principal " + former + " --all`",
              true});
+    }
+  }
   return notes;
 }
 
-config::mistakes notes_for(const config::topology& file, const cluster_snapshot& cluster, bool prune) {
-  const file_needs needs{file, remaining_actors(cluster.actors, file, prune)};
+/// `remaining` is what applying the file leaves of `cluster`.
+config::mistakes notes_for(const config::topology& file, const cluster_snapshot& cluster,
+                           const cluster_snapshot& remaining) {
+  const file_needs needs{file, remaining.actors};
   const auto grants = needs.grants();
-  auto kept = cluster.acls;
-  std::erase_if(kept, [&](const auto& acl) { return prune && owns_acl(file, acl); });
-  const expected_permissions permissions{file, grants, std::move(kept)};
+  const expected_permissions permissions{file, grants, remaining.acls};
   auto notes = note_closed_topics(file, grants, cluster);
-  config::append(notes, note_former_principals(file, cluster, prune));
   for (const auto& entry : file.actors)
     for (const auto& need : needs.of(entry)) {
       const auto must_be_exempt = !has_authorizer_settings(file)
@@ -289,33 +281,21 @@ config::mistakes check_grants(const config::topology& file) {
   return errors;
 }
 
-result<actor_grants> granted_acls(admin_client& admin, const config::topology& file, bool prune) {
-  if (file.granted_actors.empty())
-    return actor_grants{};
-  return admin_requests::list_actors(admin).map([&](const auto& stored) {
-    return file_needs{file, remaining_actors(stored, file, prune)}.grants();
-  });
-}
-
-bool owns_acl(const config::topology& file, const security::acl_binding& acl) {
-  if (!file.acls.empty())
-    return true;
-  if (acl.permission != security::acl_permission::allow || acl.resource == security::acl_resource::cluster)
-    return false;
-  return std::ranges::any_of(file.actors, [&](const config::actor_entry& entry) {
-    return file.granted_actors.contains(entry.definition.name)
-           && principals_of(file, entry.definition).contains(acl.principal);
-  });
+actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_name& stored) {
+  if (plan.file.granted_actors.empty())
+    return {};
+  return file_needs{plan.file, remaining_actors(stored, plan)}.grants();
 }
 
 config::mistakes note_actor_acls(const config::topology& file) {
   const auto has_acls = !file.acls.empty() || !file.granted_actors.empty();
   const auto is_enforced = has_authorizer_settings(file) || (has_acls && !file.declares_nodes);
-  return is_enforced && !file.actors.empty() ? notes_for(file, {}, false) : config::mistakes{};
+  return is_enforced && !file.actors.empty() ? notes_for(file, {}, {}) : config::mistakes{};
 }
 
-config::mistakes note_actor_acls(admin_client& admin, const config::topology& file, bool prune) {
-  if (file.actors.empty() && !prune)
+config::mistakes note_actor_acls(const planning& plan, const std::vector<step>& steps) {
+  auto& admin = plan.admin;
+  if (plan.file.actors.empty())
     return {};
   const auto listed = security_admin{admin}.list_acls();
   const auto stored = listed.and_then([&](const auto&) { return admin_requests::list_actors(admin); });
@@ -328,7 +308,15 @@ config::mistakes note_actor_acls(admin_client& admin, const config::topology& fi
         cluster.running_actors.insert(one.actor);
   for (const auto& topic : admin.list_topics().value_or(std::vector<admin_client::topic_info>{}))
     cluster.topics.insert(topic.name);
-  return notes_for(file, cluster, prune);
+  std::set<std::string> removed;
+  for (const auto& [what, run, check] : steps)
+    if (what.kind == "acl" && what.action == topology::change_action::remove && (plan.prune || what.is_revocation))
+      removed.insert(what.name);
+  cluster_snapshot remaining{.actors = remaining_actors(cluster.actors, plan), .acls = cluster.acls};
+  std::erase_if(remaining.acls, [&](const auto& acl) { return removed.contains(security::to_text(acl)); });
+  auto notes = notes_for(plan.file, cluster, remaining);
+  config::append(notes, note_unrecorded_grants(plan, cluster));
+  return notes;
 }
 
 } // namespace troupe::command

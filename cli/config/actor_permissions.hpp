@@ -1,14 +1,16 @@
 // The ACLs of a topology's actors: those that `grant_acls` stands for, and notes on what to add or remove.
 #pragma once
 
+#include "actors/admin_client/actor_admin.hpp"
+#include "cli/topology/resource_planner.hpp"
 #include "config/topology.hpp"
 
 #include <troupe/admin.hpp>
 
 namespace troupe::command {
 
-/// By ACL, the first actor that it is granted to.
-using actor_grants = std::map<security::acl_binding, std::string>;
+/// By ACL, the actors that it is granted to.
+using actor_grants = std::map<security::acl_binding, std::set<std::string>>;
 
 /// An actor without a principal of its own has that of the node that runs it.
 std::set<std::string> principals_of(const config::topology& file, const metadata::actor_definition& actor);
@@ -19,18 +21,14 @@ bool may_have_changelog(const metadata::actor_definition& actor);
 /// An error for each grant that would go to `User:*`.
 config::mistakes check_grants(const config::topology& file);
 
-/// It reads the cluster's actors, because an actor may wait for one that the file lacks.
-result<actor_grants> granted_acls(admin_client& admin, const config::topology& file, bool prune);
-
-/// Whether `--prune` removes the ACL unless it is declared or granted. A file with an [[acl]] owns all ACLs. Any other
-/// owns those that a grant to one of its actors could have created.
-bool owns_acl(const config::topology& file, const security::acl_binding& acl);
+/// `stored` has the cluster's actors, because an actor may wait for one that the file lacks.
+actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_name& stored);
 
 /// A note for each ACL that an actor needs, and that the file neither declares nor grants, and one for the topics
 /// that a grant closes to other users. There are none unless the file shows that ACLs are enforced.
 config::mistakes note_actor_acls(const config::topology& file);
-/// The same for the ACLs that the cluster will have once the file is applied, and a note for each former principal
-/// that keeps its ACLs. There are none if the cluster has no authorizer, or if the caller may not list its ACLs.
-config::mistakes note_actor_acls(admin_client& admin, const config::topology& file, bool prune);
+/// The same for the ACLs that the cluster will have after `steps`, and a note for each former principal whose grant was
+/// never recorded. There are none if the cluster has no authorizer, or if the caller may not list its ACLs.
+config::mistakes note_actor_acls(const planning& plan, const std::vector<step>& steps);
 
 } // namespace troupe::command

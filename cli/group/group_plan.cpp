@@ -8,8 +8,8 @@ namespace troupe::command {
 namespace {
 
 /// Empty if there is none.
-std::string group_problem(const config::topology& file, const std::string& name, const topology::cluster_state& actual,
-                          bool prune) {
+std::string group_problem(const planning& plan, const std::string& name, const topology::cluster_state& actual) {
+  const auto& file = plan.file;
   const auto& configs = file.groups.at(name).configs;
   const std::string topic_config{metadata::dead_letter_topic_config};
   if (std::ranges::any_of(file.actors,
@@ -19,19 +19,20 @@ std::string group_problem(const config::topology& file, const std::string& name,
       if (configs.contains(key))
         return std::string{key} + " is set by the actor of that name; remove it here";
   const auto topic = configs.contains(topic_config) ? configs.at(topic_config) : "";
+  const auto is_pruned = plan.prune && plan.ownership.dropped("topic").contains(topic);
   if (topic.empty() || std::ranges::count(file.topics, topic, &config::topic_entry::name) > 0
-      || (!prune && actual.topics.contains(topic)))
+      || (!is_pruned && actual.topics.contains(topic)))
     return {};
   return "declare its dead-letter topic '" + topic + "' with a [[topic]]";
 }
 
 } // namespace
 
-result<reconciliation> plan_groups(admin_client& admin, const config::topology& file,
-                                   const topology::cluster_state& actual, bool prune) {
+result<reconciliation> plan_groups(const planning& plan, const topology::cluster_state& actual) {
+  auto& admin = plan.admin;
   reconciliation planned;
-  for (const auto& [name, group] : file.groups) {
-    if (auto problem = group_problem(file, name, actual, prune); !problem.empty())
+  for (const auto& [name, group] : plan.file.groups) {
+    if (auto problem = group_problem(plan, name, actual); !problem.empty())
       planned.problems.push_back({group.where, "group '" + name + "' is invalid", std::move(problem)});
     const admin_client::resource resource{admin_client::resource_type::group, name};
     auto existing = admin.describe_configs(resource);

@@ -6,7 +6,6 @@
 namespace troupe::command {
 
 /// Configs that the file does not name are left alone, because workers and actors set some themselves.
-result<reconciliation> plan_groups(admin_client& admin, const config::topology& file,
-                                   const topology::cluster_state& actual, bool prune);
+result<reconciliation> plan_groups(const planning& plan, const topology::cluster_state& actual);
 
 } // namespace troupe::command

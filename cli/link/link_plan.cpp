@@ -3,13 +3,10 @@
 #include "cli/link/link_watch.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/metadata/link_settings.hpp"
-#include "runtime/mirror/acl_plan.hpp"
 #include "runtime/mirror/descriptions.hpp"
-#include "runtime/mirror/report/losses.hpp"
 #include "runtime/topology/node_plan.hpp"
 
 #include <iostream>
-#include <troupe/security_admin.hpp>
 
 namespace troupe::command {
 
@@ -52,30 +49,9 @@ step link_removal(admin_client& admin, const mirror::link_status& status) {
   if (auto mirrors = std::ranges::count_if(status.topics, &mirror::topic_status::is_mirror); mirrors > 0)
     what.details.push_back("fails while it has " + operations::counted(mirrors, "mirror")
                            + ": promote or delete them first");
-  if (auto advice = mirror::pruning_advice(status); !advice.empty())
-    what.details.push_back(std::move(advice));
   return {std::move(what), [&admin, name = status.link.name] {
             return admin_requests::alter_link(admin, metadata::link_action::remove, {.name = name});
           }};
-}
-
-result<void> spare_copied_acls(admin_client& admin, const mirror::overview& all, std::vector<step>& steps) {
-  auto removes_acl = [](const step& one) {
-    return one.change.kind == "acl" && one.change.action == topology::change_action::remove;
-  };
-  std::vector<std::string> patterns;
-  for (const auto& link : all.links)
-    std::ranges::copy(link.settings.acl_principals, std::back_inserter(patterns));
-  if (patterns.empty() || std::ranges::none_of(steps, removes_acl))
-    return {};
-  return security_admin{admin}.list_acls().map([&](const auto& acls) {
-    const metadata::name_filter principals{patterns};
-    std::set<std::string> copied;
-    for (const auto& acl : acls)
-      if (mirror::copies_acl(principals, acl))
-        copied.insert(security::to_text(acl));
-    std::erase_if(steps, [&](const step& one) { return removes_acl(one) && copied.contains(one.change.name); });
-  });
 }
 
 /// Whether the link mirrors the topic. Waits until it has seen the source's topics and created their mirrors.
@@ -98,11 +74,13 @@ result<bool> is_left_to_link(admin_client& admin, const std::string& link, const
 
 } // namespace
 
-result<void> plan_links(admin_client& admin, const config::topology& file, bool prune, topology::cluster_state& actual,
-                        std::vector<step>& steps) {
+result<void> plan_links(const planning& plan, topology::cluster_state& actual, std::vector<step>& steps) {
+  auto& admin = plan.admin;
+  const auto& file = plan.file;
   auto all = admin_requests::describe_links(admin);
   if (!all) {
-    auto is_harmless = all.error() == errc::unsupported_version || (all.error() == errc::permission_denied && !prune);
+    auto is_harmless =
+        all.error() == errc::unsupported_version || (all.error() == errc::permission_denied && !plan.prune);
     return is_harmless && file.links.empty() ? result<void>{} : fail(std::move(all));
   }
   for (const auto& mirror : all->topics)
@@ -117,11 +95,16 @@ result<void> plan_links(admin_client& admin, const config::topology& file, bool 
     if (existing == all->links.end() || existing->settings != wanted)
       own.push_back(link_step(admin, name, wanted, existing == all->links.end() ? nullptr : &existing->settings));
   }
-  for (const auto& link : all->links)
-    if (!file.links.empty() && !file.links.contains(link.name))
+  const auto dropped = plan.ownership.dropped("link");
+  std::set<std::string> existing;
+  for (const auto& link : all->links) {
+    existing.insert(link.name);
+    if (dropped.contains(link.name))
       own.push_back(link_removal(admin, mirror::status_of(*all, link)));
+  }
+  plan.ownership.release_missing("link", existing);
   steps.insert(steps.end(), own.begin(), own.end());
-  return spare_copied_acls(admin, *all, steps);
+  return {};
 }
 
 void defer_topics_to_links(admin_client& admin, const config::topology& file, std::vector<step>& steps) {

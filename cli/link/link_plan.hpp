@@ -6,10 +6,8 @@
 
 namespace troupe::command {
 
-/// Tells `actual` which topics belong to links, and appends the steps for the file's links. Drops the
-/// steps that would delete ACLs which a link copies. A file without [[link]] leaves the links alone.
-result<void> plan_links(admin_client& admin, const config::topology& file, bool prune, topology::cluster_state& actual,
-                        std::vector<step>& steps);
+/// Tells `actual` which topics belong to links, and appends the steps for the file's links.
+result<void> plan_links(const planning& plan, topology::cluster_state& actual, std::vector<step>& steps);
 
 /// A declared topic that a declared link selects is created only once it is certain that the source lacks it.
 void defer_topics_to_links(admin_client& admin, const config::topology& file, std::vector<step>& steps);

@@ -224,14 +224,18 @@ registry_source registry_of_file(registry_source source, const config::topology&
 
 } // namespace
 
-result<reconciliation> plan_schemas(admin_client& admin, const config::topology& file,
-                                    const reconcile_options& options) {
-  if (file.schemas.empty() || options.scope == topology::plan_scope::placement)
+result<reconciliation> plan_schemas(const planning& plan, const reconcile_options& options) {
+  const auto& file = plan.file;
+  const auto has_removals =
+      options.scope == topology::plan_scope::everything && !plan.ownership.dropped("schema").empty();
+  if ((file.schemas.empty() && !has_removals) || options.scope == topology::plan_scope::placement)
     return reconciliation{};
   auto declared = read_declared_schemas(file);
   if (!declared)
     return reconciliation{.problems = std::move(declared.error())};
-  auto registry = open_registry(registry_of_file(options.registry, file), admin);
+  auto registry = open_registry(registry_of_file(options.registry, file), plan.admin);
+  if (!registry && file.schemas.empty() && (!plan.prune || registry.error() == errc::not_found))
+    return reconciliation{};
   if (!registry && registry.error() == errc::not_found)
     return reconciliation{
         .problems = {schema_mistake(file, file.schemas.front(), {}, "cannot be registered", registry.error().detail)}};
@@ -243,9 +247,9 @@ result<reconciliation> plan_schemas(admin_client& admin, const config::topology&
       return fail(added.error().code, "schema " + one.entry->subject + ": " + added.error().detail);
   auto made = planner.finish();
   // Other clusters may share an external registry.
-  if (options.scope != topology::plan_scope::everything || !registry->is_built_in)
+  if (!has_removals || !registry->is_built_in)
     return made;
-  auto removals = plan_subject_removals(registry->client, file, options.prune);
+  auto removals = plan_subject_removals(registry->client, plan);
   if (!removals)
     return fail(std::move(removals));
   std::ranges::move(*removals, std::back_inserter(made.steps));

@@ -1,4 +1,4 @@
-// The planner for a topology's [[schema]] entries. A file without any leaves the registry alone.
+// The planner for a topology's [[schema]] entries. A file that has never had any leaves the registry alone.
 #pragma once
 
 #include "cli/topology/reconcile.hpp"
@@ -6,7 +6,6 @@
 namespace troupe::command {
 
 /// Fills in steps, problems and warnings. Error: the registry could not be read.
-result<reconciliation> plan_schemas(admin_client& admin, const config::topology& file,
-                                    const reconcile_options& options);
+result<reconciliation> plan_schemas(const planning& plan, const reconcile_options& options);
 
 } // namespace troupe::command

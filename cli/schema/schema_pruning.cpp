@@ -1,5 +1,6 @@
 #include "cli/schema/schema_pruning.hpp"
 
+#include "actors/admin_client/declaration_admin.hpp"
 #include "actors/operations/version_check.hpp"
 #include "cli/schema/declared_schemas.hpp"
 
@@ -25,22 +26,25 @@ result<std::set<std::string>> referenced_subjects(const schema_client::registry_
   return targets;
 }
 
-result<std::set<std::string>> unused_subjects(const schema_client::registry_client& registry,
-                                              const config::topology& file) {
+result<std::set<std::string>> unused_subjects(const schema_client::registry_client& registry, const planning& plan) {
+  const auto& file = plan.file;
   auto all = registry.subjects();
   if (!all)
     return fail(std::move(all));
   std::set<std::string> unused(all->begin(), all->end());
+  plan.ownership.release_missing("schema", unused);
+  const auto dropped = plan.ownership.dropped("schema");
   std::vector<std::string> unvisited;
   auto keep = [&](const std::string& subject) {
     if (unused.erase(subject) > 0)
       unvisited.push_back(subject);
   };
-  for (const auto& entry : file.schemas) {
-    keep(entry.subject);
+  for (const auto& subject : *all)
+    if (!dropped.contains(subject))
+      keep(subject);
+  for (const auto& entry : file.schemas)
     for (const auto& reference : entry.references)
       keep(reference.subject);
-  }
   for (const auto& topic : file.topics)
     for (const auto* suffix : {"-key", "-value"})
       keep(topic.name + suffix);
@@ -56,15 +60,14 @@ result<std::set<std::string>> unused_subjects(const schema_client::registry_clie
 
 } // namespace
 
-result<std::vector<step>> plan_subject_removals(const schema_client::registry_client& registry,
-                                                const config::topology& file, bool prune) {
-  auto unused = unused_subjects(registry, file);
+result<std::vector<step>> plan_subject_removals(const schema_client::registry_client& registry, const planning& plan) {
+  auto unused = unused_subjects(registry, plan);
   if (!unused)
     return fail(std::move(unused));
   subject_graph referrers;
   for (const auto& subject : *unused) {
     referrers.try_emplace(subject);
-    auto targets = prune ? referenced_subjects(registry, subject) : std::set<std::string>{};
+    auto targets = plan.prune ? referenced_subjects(registry, subject) : std::set<std::string>{};
     if (!targets)
       return fail(std::move(targets));
     for (const auto& target : *targets)
@@ -72,11 +75,15 @@ result<std::vector<step>> plan_subject_removals(const schema_client::registry_cl
         referrers[target].insert(subject);
   }
   std::vector<step> steps;
-  auto remove = [registry](const std::string& subject, bool is_dry_run) -> result<void> {
+  auto remove = [registry, &admin = plan.admin, owner = plan.ownership.owner()](const std::string& subject,
+                                                                                bool is_dry_run) -> result<void> {
     if (is_dry_run)
       return registry.check_permission("delete", subject);
     auto done = registry.delete_subject(subject);
-    return done || done.error() == errc::not_found ? result<void>{} : fail(done.error().code, done.error().detail);
+    if (!done && done.error() != errc::not_found)
+      return fail(done.error().code, done.error().detail);
+    // The controller does not learn of a subject's deletion.
+    return admin_requests::alter_declarations(admin, {}, {{metadata::declared_entry("schema", subject), {owner}}});
   };
   for (const auto& subject : dependency_order(referrers))
     steps.push_back(

@@ -1,4 +1,4 @@
-// The subjects that a topology has no use for.
+// The subjects that a topology no longer declares.
 #pragma once
 
 #include "cli/topology/resource_planner.hpp"
@@ -8,7 +8,6 @@ namespace troupe::command {
 
 /// Soft deletions. The subjects of declared topics stay, and so does whatever a remaining subject refers to. Only with
 /// `prune` are the steps in an order in which they can run.
-result<std::vector<step>> plan_subject_removals(const schema_client::registry_client& registry,
-                                                const config::topology& file, bool prune);
+result<std::vector<step>> plan_subject_removals(const schema_client::registry_client& registry, const planning& plan);
 
 } // namespace troupe::command

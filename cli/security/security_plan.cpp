@@ -1,8 +1,10 @@
 #include "cli/security/security_plan.hpp"
 
+#include "actors/admin_client/declaration_admin.hpp"
 #include "actors/operations/acl_checks.hpp"
 #include "actors/operations/security_changes.hpp"
 #include "cli/config/actor_permissions.hpp"
+#include "cli/security/acl_ownership.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 
 namespace troupe::command {
@@ -53,7 +55,8 @@ bool is_on_cluster(const security::acl_binding& acl) { return acl.resource == se
 topology::change acl_creation(const security::acl_binding& acl, const actor_grants& grants) {
   topology::change shown{.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)};
   if (const auto grant = grants.find(acl); grant != grants.end())
-    shown.details.push_back("granted to actor " + grant->second);
+    for (const auto& actor : grant->second)
+      shown.details.push_back("granted to actor " + actor);
   return shown;
 }
 
@@ -105,9 +108,12 @@ const metadata::actor_definition* former_definition(const topology::change& what
 
 } // namespace
 
-result<std::vector<step>> plan_users(admin_client& admin, const config::topology& file, bool) {
+result<std::vector<step>> plan_users(const planning& plan) {
+  auto& admin = plan.admin;
+  const auto& file = plan.file;
+  const auto dropped = plan.ownership.dropped("user");
   std::vector<step> steps;
-  if (file.users.empty())
+  if (file.users.empty() && dropped.empty())
     return steps;
   security_admin cluster{admin};
   auto existing = cluster.list_users();
@@ -133,38 +139,81 @@ result<std::vector<step>> plan_users(admin_client& admin, const config::topology
       steps.push_back(make_step({change_action::update, "user", name, std::move(*details)}, set));
   }
   for (const auto& [name, user] : *existing)
-    if (!file.users.contains(name) && !user.is_essential)
-      steps.push_back(make_step({change_action::remove, "user", name},
-                                std::bind_front(operations::delete_user, std::ref(admin), name)));
+    if (dropped.contains(name) && !user.is_essential)
+      steps.push_back(
+          make_step({.action = change_action::remove, .kind = "user", .name = name, .is_revocation = plan.revokes},
+                    std::bind_front(operations::delete_user, std::ref(admin), name)));
+  plan.ownership.release_missing("user", *existing);
   return steps;
 }
 
 // New DENYs come first and old ones go last, so that no intermediate state lifts a restriction.
-result<std::vector<step>> plan_acls(admin_client& admin, const config::topology& file, bool prune) {
+result<std::vector<step>> plan_acls(const planning& plan) {
+  auto& admin = plan.admin;
+  const auto& file = plan.file;
   std::vector<step> steps;
-  if (file.acls.empty() && file.granted_actors.empty())
+  const auto has_actors = !file.actors.empty() || !plan.ownership.dropped("actor").empty();
+  auto stored = has_actors ? admin_requests::list_actors(admin) : admin_requests::actors_by_name{};
+  if (!stored)
+    return fail(std::move(stored));
+  acl_ownership owners{plan, *stored};
+  const auto wants_any = !file.acls.empty() || !file.granted_actors.empty();
+  if (!wants_any && !owners.owns_any())
     return steps;
   auto listed = security_admin{admin}.list_acls();
+  if (!listed && !wants_any && listed.error() == errc::security_disabled)
+    return steps;
   if (!listed)
     return fail(std::move(listed));
-  auto grants = granted_acls(admin, file, prune);
-  if (!grants)
-    return fail(std::move(grants));
-  auto wanted = file.acls;
-  for (const auto& [acl, actor] : *grants)
-    wanted.insert(acl);
   const std::set existing(listed->begin(), listed->end());
+  const auto grants = granted_acls(plan, *stored);
+  owners.add_grants(grants, existing);
+  auto wanted = file.acls;
+  for (const auto& [acl, actors] : grants)
+    wanted.insert(acl);
   const auto changer = std::make_shared<acl_changer>(admin, file, existing);
   for (const auto on_cluster : {false, true}) // last, because they may end the caller's permission to add more
     for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
       for (const auto& acl : wanted)
         if (acl.permission == permission && is_on_cluster(acl) == on_cluster && !existing.contains(acl))
-          steps.push_back(make_step(acl_creation(acl, *grants), std::bind_front(&acl_changer::add, changer, acl)));
+          steps.push_back(make_step(acl_creation(acl, grants), std::bind_front(&acl_changer::add, changer, acl)));
   for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
     for (const auto& acl : existing)
-      if (acl.permission == permission && !wanted.contains(acl) && owns_acl(file, acl))
-        steps.push_back(make_step({change_action::remove, "acl", security::to_text(acl)},
-                                  std::bind_front(&acl_changer::remove, changer, acl)));
+      if (auto removal = acl.permission == permission ? owners.removal_of(acl, grants) : std::nullopt)
+        steps.push_back(make_step(std::move(*removal), std::bind_front(&acl_changer::remove, changer, acl)));
+  std::set<std::string> existing_names;
+  for (const auto& acl : existing)
+    existing_names.insert(metadata::deletion_name(acl));
+  plan.ownership.release_missing("acl", existing_names);
+  return steps;
+}
+
+std::vector<step> plan_renewed_grants(const planning& plan,
+                                      const std::map<std::string, metadata::actor_definition>& stored) {
+  std::vector<step> steps;
+  for (const auto& entry : plan.file.actors) {
+    const auto& actor = entry.definition;
+    const auto former = stored.find(stored.contains(entry.renamed_from) ? entry.renamed_from : actor.name);
+    if (former == stored.end() || !actor.principal.empty()
+        || !principals_of(plan.file, actor).contains(former->second.principal))
+      continue;
+    const auto owner = metadata::actor_owner(actor.name);
+    operations::acl_list acls;
+    metadata::owners_by_entry owners;
+    for (const auto& [acl, actors] : granted_acls(plan, stored))
+      if (actors.contains(actor.name) && plan.ownership.owners_of(metadata::declared_entry(acl)).contains(owner)) {
+        acls.push_back(acl);
+        owners[metadata::declared_entry(acl)] = {owner};
+      }
+    auto renew = [&admin = plan.admin, acls, owners] {
+      return admin_requests::alter_declarations(admin, owners).and_then([&] {
+        return operations::add_acls(admin, acls, false);
+      });
+    };
+    if (!acls.empty())
+      steps.push_back(
+          {{change_action::update, "actor", actor.name, {"keeps its ACLs as the nodes' principal"}}, renew});
+  }
   return steps;
 }
 
@@ -190,20 +239,29 @@ void defer_acl_removals(std::vector<step>& steps, const config::topology& file,
   });
 }
 
-result<std::vector<step>> plan_quotas(admin_client& admin, const config::topology& file, bool) {
+result<std::vector<step>> plan_quotas(const planning& plan) {
+  const auto& file = plan.file;
+  const auto dropped = plan.ownership.dropped("quota");
   std::vector<step> steps;
-  if (file.quotas.empty())
+  if (file.quotas.empty() && dropped.empty())
     return steps;
-  security_admin cluster{admin};
+  security_admin cluster{plan.admin};
   auto existing = cluster.list_quotas();
   if (!existing)
     return fail(std::move(existing));
   for (const auto& [entity, values] : file.quotas)
     if (const auto& current = (*existing)[entity]; current != values)
       steps.push_back(quota_step(cluster, entity, current, values));
-  for (const auto& [entity, values] : *existing)
-    if (!file.quotas.contains(entity))
-      steps.push_back(quota_step(cluster, entity, values, {}));
+  std::set<std::string> existing_names;
+  for (const auto& [entity, values] : *existing) {
+    const auto name = metadata::deletion_name(entity);
+    existing_names.insert(name);
+    if (!dropped.contains(name))
+      continue;
+    steps.push_back(quota_step(cluster, entity, values, {}));
+    steps.back().change.is_revocation = plan.revokes;
+  }
+  plan.ownership.release_missing("quota", existing_names);
   return steps;
 }
 

@@ -10,6 +10,7 @@
 #include "cli/link/link_plan.hpp"
 #include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
+#include "cli/topology/file_record.hpp"
 #include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/wire/raft_voters.hpp"
@@ -219,9 +220,8 @@ void merge_before_actors(reconciliation planned, reconciliation& made) {
 }
 
 /// After the topics, which must not wait for a registry while a cluster starts, and before the actors that use them.
-result<void> add_schema_steps(admin_client& admin, const config::topology& file, const reconcile_options& options,
-                              reconciliation& made) {
-  auto planned = plan_schemas(admin, file, options);
+result<void> add_schema_steps(const planning& plan, const reconcile_options& options, reconciliation& made) {
+  auto planned = plan_schemas(plan, options);
   if (!planned && options.scope == topology::plan_scope::everything)
     return fail(std::move(planned));
   if (!planned) {
@@ -232,6 +232,27 @@ result<void> add_schema_steps(admin_client& admin, const config::topology& file,
   }
   merge_before_actors(std::move(*planned), made);
   return {};
+}
+
+result<void> find_dropped(const planning& plan, const topology::cluster_state& actual,
+                          topology::desired_state& desired) {
+  plan.ownership.release_missing("actor", actual.actors);
+  plan.ownership.release_missing("topic", actual.topics);
+  return claim_abandoned_topics(plan.admin, plan.file, actual, plan.ownership).map([&] {
+    desired.dropped_actors = plan.ownership.dropped("actor");
+    desired.dropped_topics = plan.ownership.dropped("topic");
+  });
+}
+
+result<void> add_security_and_link_steps(const planning& plan, topology::cluster_state& actual,
+                                         std::vector<step>& into) {
+  for (auto planner : further_planners) {
+    auto steps = planner(plan);
+    if (!steps)
+      return fail(std::move(steps));
+    std::ranges::move(*steps, std::back_inserter(into));
+  }
+  return plan_links(plan, actual, into);
 }
 
 } // namespace
@@ -246,18 +267,18 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (auto found = resolve_own_types(file, *actual, desired); options.scope == topology::plan_scope::everything)
     made.problems = std::move(found);
   resolve_traits(file, *actual, desired);
+  auto ownership = read_ownership(admin, file, options, made);
+  if (!ownership)
+    return fail(std::move(ownership));
+  const planning plan{admin, file, *ownership, options.prune, options.revokes};
   if (options.scope == topology::plan_scope::everything)
-    made.warnings = note_actor_acls(admin, file, options.prune);
+    if (auto found = find_dropped(plan, *actual, desired); !found)
+      return fail(std::move(found));
   if (options.scope != topology::plan_scope::placement)
-    for (auto planner : further_planners) {
-      auto steps = planner(admin, file, options.prune);
-      if (!steps)
-        return fail(std::move(steps));
-      std::ranges::move(*steps, std::back_inserter(made.steps));
-    }
-  if (options.scope != topology::plan_scope::placement)
-    if (auto linked = plan_links(admin, file, options.prune, *actual, made.steps); !linked)
-      return fail(std::move(linked));
+    if (auto added = add_security_and_link_steps(plan, *actual, made.steps); !added)
+      return fail(std::move(added));
+  if (options.scope == topology::plan_scope::everything)
+    config::append(made.warnings, note_actor_acls(plan, made.steps));
   auto planned = topology::make_plan(desired, *actual, options.scope, options.prune);
   if (options.explains_discards)
     explain_discards(admin, planned);
@@ -276,13 +297,16 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
     if (actual->topics.contains(topic.name))
       made.existing_topics.push_back(topic.name);
   if (options.scope != topology::plan_scope::placement) {
-    auto groups = plan_groups(admin, file, *actual, options.prune);
+    auto groups = plan_groups(plan, *actual);
     if (!groups)
       return groups;
     merge_before_actors(std::move(*groups), made);
   }
-  return add_schema_steps(admin, file, options, made).map([&] {
+  if (options.scope != topology::plan_scope::placement)
+    std::ranges::move(plan_renewed_grants(plan, actual->actors), std::back_inserter(made.steps));
+  return add_schema_steps(plan, options, made).map([&] {
     defer_acl_removals(made.steps, file, actual->actors);
+    complete_ownership(admin, std::move(*ownership), options, made);
     return std::move(made);
   });
 }

@@ -17,6 +17,8 @@ struct reconcile_options {
   std::function<result<void>(std::int32_t broker)> await_drain = {};
   registry_source registry = {};
   bool explains_discards = false; ///< adds what a change would discard to its details
+  bool revokes = false;           ///< see planning
+  std::string renamed_from = {};  ///< a former name or path of the file
 };
 
 struct reconciliation {
@@ -24,6 +26,9 @@ struct reconciliation {
   config::mistakes problems = {};
   config::mistakes warnings = {};
   std::vector<std::string> existing_topics = {}; ///< of those that the file declares
+  /// Stores what the file and its actors own. Call it before the steps, even if there are none, so that an
+  /// interruption leaves nothing without its owner.
+  std::function<result<void>()> record_owners = {};
 };
 
 /// Changes nothing. The arguments must outlive the steps.

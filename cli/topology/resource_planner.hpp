@@ -3,6 +3,7 @@
 
 #include "config/topology.hpp"
 #include "runtime/topology/change.hpp"
+#include "runtime/topology/file_ownership.hpp"
 
 #include <troupe/admin.hpp>
 
@@ -24,7 +25,16 @@ inline step make_step(topology::change change, const std::function<result<void>(
   return {std::move(change), std::bind_front(operation, false), std::bind_front(operation, true)};
 }
 
-/// Compares the file with the cluster and changes nothing. Removals that it returns are run only with `prune`.
-using resource_planner = result<std::vector<step>> (*)(admin_client& admin, const config::topology& file, bool prune);
+/// What every planner works with.
+struct planning {
+  admin_client& admin;
+  const config::topology& file;
+  topology::file_ownership& ownership; ///< a planner removes only what the file has dropped
+  bool prune = false;
+  bool revokes = false; ///< dropped users, ACLs and quotas are removed even without `prune`
+};
+
+/// Compares the file with the cluster and changes nothing.
+using resource_planner = result<std::vector<step>> (*)(const planning& plan);
 
 } // namespace troupe::command

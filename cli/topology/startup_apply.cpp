@@ -145,6 +145,14 @@ void startup_apply::attempt(admin_client& admin) {
     });
   if (!topics_left_.empty() && awaits_brokers(admin))
     return;
+  // Without the permission, the resources are created all the same.
+  if (auto recorded = planned->record_owners(); !recorded) {
+    const auto is_final = is_final_refusal(recorded.error().code);
+    print_once("cannot record what the file declares: " + operations::sentence_of(recorded.error())
+               + (is_final ? "" : "; retrying"));
+    if (!is_final)
+      return;
+  }
   is_link_missing_ = false;
   is_done_ = std::ranges::all_of(planned->steps, [this](auto& one) { return run(one); }) && !is_link_missing_;
   has_failed_ |= is_done_ && !topics_left_.empty();

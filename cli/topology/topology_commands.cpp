@@ -31,6 +31,8 @@ struct topology_arguments {
   bool checks = false;
   bool is_dry_run = false;
   bool prunes = false;
+  bool revokes = false;
+  std::string renamed_from;
   bool is_confirmed = false;
   bool shows_progress = false;
   bool writes_cluster_id = false;
@@ -53,6 +55,8 @@ public:
       : arguments_(arguments), file_(file), to_(to), admin_(connected.admin()) {
     options_.registry = {arguments.registry, connected.properties_file(), connected.credentials()};
     options_.prune = arguments.prunes;
+    options_.revokes = arguments.revokes;
+    options_.renamed_from = arguments.renamed_from;
     options_.explains_discards = true;
     options_.await_moves = [this](const placement& moves) {
       progress shown{to_.err, arguments_.shows_progress};
@@ -100,13 +104,17 @@ private:
   static constexpr int rounds_max = 10;
 
   int change_cluster() {
-    if (auto code = plan(); code != exit_done || steps_.empty())
+    if (auto code = plan(); code != exit_done)
       return code;
+    if (steps_.empty())
+      return arguments_.is_dry_run ? exit_done : record_owners();
     auto skipped = std::erase_if(steps_, [&](auto& one) { return one.change.is_manual() || needs_prune(one.change); });
     if (arguments_.is_dry_run)
       return check_steps();
     if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }) && !confirm())
       return report(to_, "nothing was changed: the plan discards data; confirm it on a terminal or with --yes");
+    if (auto code = record_owners(); code != exit_done)
+      return code;
     // The controller may put new partitions on a broker that is being drained, so placement is planned again.
     options_.scope = topology::plan_scope::placement;
     for (auto round = 0; !steps_.empty(); ++round) {
@@ -121,6 +129,18 @@ private:
     if (!arguments_.is_json)
       to_.out << (skipped == 0 ? "The cluster matches the file.\n"
                                : "Changes that are manual or need --prune: " + std::to_string(skipped) + '\n');
+    return exit_done;
+  }
+
+  /// A caller that may not delete a resource may still create it. It then has no owner, as if it were made by hand.
+  int record_owners() const {
+    const auto recorded = record_owners_();
+    if (recorded)
+      return exit_done;
+    const auto text = "cannot record what the file declares: " + operations::sentence_of(recorded.error());
+    if (recorded.error() != errc::permission_denied)
+      return report(to_, text + "; apply again to continue");
+    report(to_, "warning: " + text);
     return exit_done;
   }
 
@@ -155,7 +175,7 @@ private:
   }
 
   bool needs_prune(const topology::change& what) const {
-    return what.action == topology::change_action::remove && !arguments_.prunes;
+    return what.action == topology::change_action::remove && !what.is_revocation && !arguments_.prunes;
   }
 
   result<void> check_named_cluster() const {
@@ -196,6 +216,7 @@ private:
       report(to_, (warning.is_note ? "note: " : "warning: ") + warning.message());
     report(to_, planned->problems);
     steps_ = std::move(planned->steps);
+    record_owners_ = std::move(planned->record_owners);
     return planned->problems.empty() ? exit_done : exit_usage;
   }
 
@@ -291,6 +312,7 @@ private:
   admin_client& admin_;
   reconcile_options options_;
   std::vector<step> steps_;
+  std::function<result<void>()> record_owners_;
   std::string cluster_id_;
 };
 
@@ -298,7 +320,9 @@ private:
 template <int (plan_run::*Action)()>
 int run_against_cluster(const topology_arguments& arguments, const config::topology& file, const streams& to) {
   if (arguments.prunes && !file.declares_nodes && !file.declares_resources) {
-    report(to, arguments.file + " declares nothing, so --prune would delete everything");
+    report(to, arguments.file
+                   + " declares nothing, so --prune would delete all that it has declared; to confirm that, write "
+                     "topic = [] in it");
     return exit_usage;
   }
   auto connection = arguments.connection;
@@ -368,7 +392,11 @@ void add_plan_options(CLI::App& app, topology_arguments& arguments) {
           "Brokers to connect to, comma-separated; by default the file's nodes or, without any, TROUPE_SERVER");
   add_registry_option(app, arguments.registry);
   app.add_flag("--prune", arguments.prunes,
-               "Delete the topics, actors and other resources that the file does not declare");
+               "Delete the topics, actors and other resources that the file no longer declares");
+  app.add_flag("--revoke", arguments.revokes, "Like --prune, but only for users, ACLs and quotas");
+  app.add_option("--renamed-from", arguments.renamed_from,
+                 "Take over what the file has declared under this former path or topology_name")
+      ->type_name("NAME");
   add_json_flag(app, arguments.is_json, "Print one JSON object per change");
 }
 

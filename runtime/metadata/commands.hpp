@@ -263,8 +263,15 @@ struct create_partitions_reply {
   std::vector<item> topics;
 };
 
-/// What has options; the numbers are Kafka's, except for actor.
-enum class resource_kind : std::int8_t { topic = 2, broker = 4, client_metrics = 16, group = 32, actor = 64 };
+/// What has options; the numbers are Kafka's, except for actor and declaration.
+enum class resource_kind : std::int8_t {
+  topic = 2,
+  broker = 4,
+  client_metrics = 16,
+  group = 32,
+  actor = 64,
+  declaration = 66
+};
 enum class config_operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
 struct config_change {

@@ -1,6 +1,7 @@
 #include "runtime/metadata/image.hpp"
 
 #include "runtime/metadata/borrowing_table.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/records.hpp"
 #include "runtime/metadata/security_image.hpp"
@@ -90,6 +91,11 @@ const borrowing_table& metadata_image::borrowings() const {
   return borrowings_ ? *borrowings_ : none;
 }
 
+const declaration_table& metadata_image::declarations() const {
+  static const declaration_table none{};
+  return declarations_ ? *declarations_ : none;
+}
+
 bool operator==(const metadata_image& a, const metadata_image& b) {
   if (a.version_ != b.version_ || a.lineage_ != b.lineage_ || a.next_producer_id_ != b.next_producer_id_
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
@@ -116,6 +122,11 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       same = same && other && *other == configs;
     });
   }
+  same = same && a.declarations().size() == b.declarations().size();
+  a.declarations().for_each([&](const std::string& entry, const owner_set& owners) {
+    const auto* other = b.declarations().find(entry);
+    same = same && other && *other == owners;
+  });
   a.retired_topics_.for_each([&](const topic_id& id, bool deletes_restored) {
     const auto* other = b.retired_topics_.find(id);
     same = same && other && *other == deletes_restored;

@@ -22,12 +22,13 @@
 namespace troupe::metadata {
 
 // Only code that looks into a feature's state includes its header.
-struct tier_state;      // tier_state.hpp
-struct cluster_link;    // link_state.hpp
-struct topic_mirror;    // link_state.hpp
-struct mirror_progress; // link_state.hpp
-class security_image;   // security_image.hpp
-class borrowing_table;  // borrowing_table.hpp
+struct tier_state;       // tier_state.hpp
+struct cluster_link;     // link_state.hpp
+struct topic_mirror;     // link_state.hpp
+struct mirror_progress;  // link_state.hpp
+class security_image;    // security_image.hpp
+class borrowing_table;   // borrowing_table.hpp
+class declaration_table; // declarations.hpp
 
 struct broker {
   node_id node;
@@ -174,6 +175,8 @@ public:
   bool owns_store() const { return store_ownership_.status == store_status::owner; }
   /// They may have been created again since.
   const deleted_name_table& deleted_names() const { return deleted_names_; }
+  /// Which files and actors own a resource. Empty below metadata.version 16.
+  const declaration_table& declarations() const;
   const link_table& links() const { return links_; }
   /// Null if there is none.
   const cluster_link* find_link(std::string_view name) const;
@@ -232,6 +235,7 @@ private:
   metadata::store_ownership store_ownership_;
   link_table links_;
   deleted_name_table deleted_names_;
+  std::shared_ptr<const declaration_table> declarations_; // null until the first such record
 };
 
 /// A topic that was created or whose partitions or configuration changed.

@@ -2,6 +2,7 @@
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/metadata/borrowing_table.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/node_list.hpp"
@@ -236,6 +237,8 @@ public:
       image_->links_.emplace(r.link.name, std::make_shared<const cluster_link>(r.link));
     else
       note_deleted("link", r.link.name);
+    if (!r.present)
+      forget_owners(declared_entry("link", r.link.name));
     delta_.cluster = true;
     return {};
   }
@@ -285,6 +288,7 @@ public:
     if (!gone)
       return contradiction("removal of unknown topic", r.topic.to_string());
     note_deleted("topic", gone->name);
+    forget_owners(declared_entry("topic", gone->name));
     topics_.erase(gone->id);
     by_name_.erase(gone->name);
     lookalikes_.erase(lookalike_key(gone->name));
@@ -360,12 +364,25 @@ public:
       (*actors_)[r.name] = config_overrides(r.configs.begin(), r.configs.end());
     else if (actors_->erase(r.name) > 0)
       note_deleted("actor", r.name);
+    if (r.configs.empty())
+      forget_owners(declared_entry("actor", r.name));
     delta_.actors = true;
     return {};
   }
 
   result<void> on(const deleted_name_record& r) {
     edit_deleted(r.kind).push_back(r.name);
+    return {};
+  }
+
+  result<void> on(const declaration_record& r) {
+    const auto* known = image_->declarations().find(r.entry);
+    auto owners = known ? *known : owner_set{};
+    if (r.present)
+      owners.insert(r.owner);
+    else
+      owners.erase(r.owner);
+    set_owners(r.entry, std::move(owners));
     return {};
   }
 
@@ -376,6 +393,7 @@ public:
     next->replay(r);
     note_removal(r);
     image_->security_ = std::move(next);
+    forget_owners_if_deleted(r);
     delta_.security = true;
     return {};
   }
@@ -431,6 +449,34 @@ private:
   void note_removal(const quota_record& r) {
     if (!r.value && image_->security().quotas().find(r.entity))
       note_deleted("quota", deletion_name(r.entity));
+  }
+
+  void set_owners(const std::string& entry, owner_set owners) {
+    auto next = std::make_shared<declaration_table>(image_->declarations());
+    if (declaration_table::editor entries{*next}; owners.empty())
+      entries.erase(entry);
+    else
+      entries.set(entry, std::move(owners));
+    image_->declarations_ = std::move(next);
+  }
+
+  /// So that a resource which is created again by hand does not belong to the file of the deleted one.
+  void forget_owners(const std::string& entry) {
+    if (image_->declarations().find(entry))
+      set_owners(entry, {});
+  }
+
+  void forget_owners_if_deleted(const acl_record& r) {
+    if (!r.present)
+      forget_owners(declared_entry(r.binding));
+  }
+  void forget_owners_if_deleted(const credential_record& r) {
+    if (!image_->security().users().find(r.user))
+      forget_owners(declared_entry("user", r.user));
+  }
+  void forget_owners_if_deleted(const quota_record& r) {
+    if (!image_->security().quotas().find(r.entity))
+      forget_owners(declared_entry("quota", deletion_name(r.entity)));
   }
 
   void adopt(const std::shared_ptr<topic>& t) {

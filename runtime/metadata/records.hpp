@@ -362,6 +362,14 @@ struct borrowing_survey_record {
   friend bool operator==(const borrowing_survey_record&, const borrowing_survey_record&) = default;
 };
 
+/// Adds an owner to an entry of metadata_image::declarations(), or removes it. Since metadata.version 16.
+struct declaration_record {
+  std::string entry;
+  std::string owner;
+  bool present = true;
+  friend bool operator==(const declaration_record&, const declaration_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 struct record
     : compiled_variant<std::variant<
@@ -374,7 +382,7 @@ struct record
           unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
           mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
           broker_cordon_record, move_size_record, store_ownership_record, unclean_election_record, deleted_name_record,
-          local_start_record, borrowing_record, borrowing_survey_record>> {
+          local_start_record, borrowing_record, borrowing_survey_record, declaration_record>> {
   using compiled_variant::compiled_variant;
 };
 

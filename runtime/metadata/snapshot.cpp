@@ -1,6 +1,7 @@
 // An image as the records that make it, and back.
 #include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/borrowing_table.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/security_image.hpp"
 
@@ -111,6 +112,10 @@ std::vector<record> records_of(const metadata_image& image) {
   for (const auto& [kind, names] : image.deleted_names())
     for (const auto& name : *names)
       records.push_back(deleted_name_record{kind, name});
+  image.declarations().for_each([&](const std::string& entry, const owner_set& owners) {
+    for (const auto& owner : owners)
+      records.push_back(declaration_record{entry, owner});
+  });
   return records;
 }
 

@@ -7,7 +7,7 @@
 
 namespace troupe::topology {
 
-/// `remove` needs --prune. `start` and `restart` are left to the operator.
+/// `remove` needs --prune, unless it is a revocation. `start` and `restart` are left to the operator.
 enum class change_action : std::uint8_t { create, update, remove, reassign, start, restart };
 
 struct change {
@@ -18,6 +18,7 @@ struct change {
   bool discards_data = false;
   std::int64_t bytes_to_move = 0;
   std::string deletion_name = {}; ///< as in runtime/metadata/deleted_names.hpp; empty: `name`
+  bool is_revocation = false;     ///< a removal of access that is carried out without --prune
 
   bool is_manual() const { return action == change_action::start || action == change_action::restart; }
 };

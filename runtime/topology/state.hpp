@@ -49,6 +49,9 @@ struct desired_state {
   std::map<std::string, desired_topic> topics;
   std::map<std::string, metadata::actor_definition> actors;
   std::map<std::int32_t, desired_node> nodes;
+  /// What the file has declared before and no longer does, unless another file declares it. Nothing else is deleted.
+  std::set<std::string> dropped_topics = {};
+  std::set<std::string> dropped_actors = {};
   /// Other brokers are to be drained, and other controllers removed from the quorum.
   bool has_all_nodes = false;
   std::vector<metadata::name_filter> linked_topics = {}; ///< what each declared link selects

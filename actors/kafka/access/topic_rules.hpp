@@ -171,6 +171,16 @@ bool takes_ownership(const metadata::metadata_image& image, const auto& resource
             });
 }
 
+/// An owner may prune its entry later, so recording one needs the permission to delete the resource.
+auto declaration_denial(auto& call, std::string_view entry, op operation) {
+  constexpr std::string_view topic_prefix = "topic ";
+  if (operation == op::describe_configs) // the entries include ACLs and users
+    return call.denial(op::describe, on::cluster);
+  if (entry.starts_with(topic_prefix))
+    return call.denial(op::remove, on::topic, entry.substr(topic_prefix.size()));
+  return call.denial(entry.starts_with("quota ") ? op::alter_configs : op::alter, on::cluster);
+}
+
 // An actor's definition names the principal that it runs as, so changing one is as powerful as creating ACLs.
 void screen_configs(auto& call, auto results, op operation) {
   call.screen(call.request.resources, results, [&](const auto& resource, auto& outcome) {
@@ -191,6 +201,8 @@ void screen_configs(auto& call, auto results, op operation) {
       return call.denial(operation, on::group, resource.resource_name);
     case metadata::resource_kind::actor:
       return call.denial(operation == op::alter_configs ? op::alter : operation, on::cluster);
+    case metadata::resource_kind::declaration:
+      return declaration_denial(call, resource.resource_name, operation);
     default:
       return call.denial(operation, on::cluster);
     }

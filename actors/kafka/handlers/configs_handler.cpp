@@ -10,7 +10,9 @@
 #include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/deleted_names.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
@@ -84,6 +86,11 @@ described describe_resource(const operation_context& context, std::int8_t type, 
     return describe_node(context, name);
   case resource_kind::actor: // its keys are not in a table: see describe_actor
     return {};
+  case resource_kind::declaration: // see describe_declarations
+    if (context.view.image->level() < metadata::metadata_level::recorded_owners)
+      return fail(errc::invalid_request,
+                  "owners require metadata.version 16: " + std::string{metadata::finalize_upgrade_hint});
+    return {};
   }
   return fail(errc::invalid_request,
               "resource type " + std::to_string(type)
@@ -147,6 +154,24 @@ void describe_deletions(const metadata::metadata_image& image, Result& into) {
   if (const auto found = image.deleted_names().find(into.resource_name); found != image.deleted_names().end())
     for (const auto& name : *found->second)
       into.configs.emplace_back().name = name;
+}
+
+/// One config for each owner of each entry. Its name is the entry, and its value the owner.
+template <class Result>
+void describe_declarations(const metadata::metadata_image& image, Result& into) {
+  auto add = [&](const std::string& entry, const std::string& owner) {
+    auto& config = into.configs.emplace_back();
+    config.name = entry;
+    config.value = owner;
+  };
+  image.declarations().for_each([&](const std::string& entry, const metadata::owner_set& owners) {
+    for (const auto& owner : owners)
+      add(entry, owner);
+  });
+  for (const auto& [name, link] : image.links())
+    if (!link->is_promoted)
+      for (const auto& acl : link->acls)
+        add(metadata::declared_entry(acl), std::string{metadata::link_owner_prefix} + name);
 }
 
 /// An actor that does not exist has no configs.
@@ -298,6 +323,8 @@ result<operation_ptr> handle_describe_configs(const operation_context& context, 
     }
     if (resource.resource_type == static_cast<std::int8_t>(resource_kind::actor))
       describe_actor(context, resource.configuration_keys, answer);
+    if (resource.resource_type == static_cast<std::int8_t>(resource_kind::declaration))
+      describe_declarations(*context.view.image, answer);
     for (auto& config : *configs)
       if (is_wanted(resource.configuration_keys, config.option->name))
         answer.configs.push_back(told(config, *request));

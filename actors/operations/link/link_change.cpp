@@ -145,7 +145,6 @@ result<link_change> plan_link_deletion(admin_client& admin, const link_selection
     mirrors += " with an unknown number of records";
   link_change change{metadata::link_action::remove, link, measured.value_or(*losses),
                      losses->topics.empty() ? "" : "deletes " + mirrors};
-  change.remark = mirror::pruning_advice(*status);
   change.groups = plan_group_changes(admin, change.losses, true).value_or(group_changes{});
   change.verdict = send_link_deletion(admin, change, true);
   return change;

@@ -1,4 +1,5 @@
 // Restores ACLs, users, quotas and the configs of everything but topics.
+#include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
 #include "runtime/metadata/commands.hpp"
@@ -60,6 +61,38 @@ result<void> restore_quotas(const security_admin& security, const metadata::secu
                                              [&](const auto& some) { return security.alter_quotas(some); });
 }
 
+/// The owners of what the restore brings back, so that a grant still ends with its actor and a file can still prune.
+result<void> restore_declarations(admin_client& admin, const restore_plan& plan, restore_outcome& outcome) {
+  std::set<std::string> entries;
+  for (const auto& acl : plan.acls)
+    entries.insert(metadata::declared_entry(acl));
+  for (const auto& topic : plan.topics)
+    if (topic.is_restored() && topic.name == topic.source_name)
+      entries.insert(metadata::declared_entry("topic", topic.name));
+  for (const auto& actor : plan.actors)
+    entries.insert(metadata::declared_entry("actor", actor.name));
+  const auto& image = *plan.snapshot.image;
+  const auto is_whole = plan.choices.is_whole_cluster();
+  image.security().users().for_each([&](const std::string& user, const auto&) {
+    if (is_whole && !plan.deleted_users.contains(user))
+      entries.insert(metadata::declared_entry("user", user));
+  });
+  metadata::owners_by_entry saved;
+  image.declarations().for_each([&](const std::string& entry, const metadata::owner_set& owners) {
+    if (entries.contains(entry) || (is_whole && (entry.starts_with("quota ") || entry.starts_with("schema "))))
+      saved[entry] = owners;
+  });
+  if (saved.empty())
+    return {};
+  auto restored = admin_requests::list_declarations(admin).and_then(
+      [&](const auto&) { return admin_requests::alter_declarations(admin, saved); });
+  if (restored || (restored.error() != errc::unsupported_version && restored.error() != errc::permission_denied))
+    return restored;
+  outcome.notes.push_back("the record of what each topology file has declared is not restored: "
+                          + sentence_of(restored.error()));
+  return {};
+}
+
 /// `own` is the source that DescribeConfigs reports for what is set on the resource itself.
 result<void> restore_configs(admin_client& admin, const admin_client::resource& of, admin_client::config_source own,
                              metadata::config_overrides configs, bool validate_only, std::size_t& count) {
@@ -106,6 +139,7 @@ void restore_settings(admin_client& admin, const restore_plan& plan, bool valida
   }
   if (validate_only) // Kafka's requests for the rest cannot; RestoreTopic needs the same permission as users and ACLs
     return;
+  step("the owners", [&] { return restore_declarations(admin, plan, outcome); });
   if (plan.choices.is_whole_cluster()) {
     step("the users", [&] { return restore_users(admin, plan, outcome.users); });
     step("the quotas", [&] { return restore_quotas(security, image.security(), outcome.quotas); });

@@ -269,6 +269,11 @@ void serialize(Archive& archive, borrowing_survey_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, declaration_record& r, unsigned version) {
+  fields<declaration_record>(archive, version, r.entry, r.owner, r.present);
+}
+
+template <class Archive>
 void serialize(Archive& archive, unclean_election_record& r, unsigned version) {
   fields<unclean_election_record>(archive, version, r.topic, r.partition, r.epoch);
 }
@@ -332,5 +337,6 @@ TROUPE_ARCHIVED_CLASS(deleted_name_record, 1)
 TROUPE_ARCHIVED_CLASS(local_start_record, 1)
 TROUPE_ARCHIVED_CLASS(borrowing_record, 1)
 TROUPE_ARCHIVED_CLASS(borrowing_survey_record, 1)
+TROUPE_ARCHIVED_CLASS(declaration_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

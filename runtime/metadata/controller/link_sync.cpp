@@ -2,6 +2,7 @@
 #include "runtime/metadata/controller/config_control.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -86,7 +87,8 @@ error link_control::sync_configs(const cluster_link& link, const topic& t, const
   return wrong;
 }
 
-/// An ACL that existed before the link wanted it is never the link's to delete.
+/// An ACL that existed before the link wanted it is never the link's to delete, nor is one that a file or an actor
+/// owns.
 void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& wanted) {
   const std::set<acl_binding> all{wanted.begin(), wanted.end()};
   std::set<acl_binding> own;
@@ -94,14 +96,14 @@ void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& 
   for (const auto& acl : link.acls)
     if (all.contains(acl))
       own.insert(acl);
-    else
+    else if (!image().declarations().find(declared_entry(acl)))
       records.emplace_back(acl_record{acl, false});
   for (const auto& acl : all)
     if (!has_acl(image(), acl)) {
       own.insert(acl);
       records.emplace_back(acl_record{acl, true});
     }
-  if (records.empty())
+  if (records.empty() && own.size() == link.acls.size())
     return;
   link.acls.assign(own.begin(), own.end());
   records.emplace_back(link_record{std::move(link)});

@@ -25,7 +25,10 @@ error exceeded_security_limit(const security_image& image, const alter_security&
 
 std::vector<record> security_records(const security_image& image, const alter_security& what,
                                      alter_security_reply& answer) {
-  std::vector<record> records(what.quotas.begin(), what.quotas.end());
+  // New values come first. An entity that had no quota in between would lose its owners (declarations.hpp).
+  auto quotas = what.quotas;
+  std::ranges::stable_partition(quotas, [](const quota_record& one) { return one.value.has_value(); });
+  std::vector<record> records(quotas.begin(), quotas.end());
   for (const auto& acl : what.new_acls)
     records.emplace_back(acl_record{acl, true});
   for (const auto& filter : what.acl_deletions) {

@@ -163,14 +163,4 @@ loss_plan plan_deletion(const link_status& status) {
   return plan;
 }
 
-std::string pruning_advice(const link_status& status) {
-  const auto topics = std::ranges::count(status.topics, topic_state::promoted, &topic_status::state);
-  const auto has_acls = !status.link.settings.acl_principals.empty();
-  if (topics == 0 && !has_acls)
-    return {};
-  return std::string{"if you use a topology file, add the link's "} + (topics > 0 ? "former mirrors" : "")
-         + (topics > 0 && has_acls ? " and " : "") + (has_acls ? "copied ACLs" : "")
-         + " to it, or the next `troupe apply --prune` removes them";
-}
-
 } // namespace troupe::mirror

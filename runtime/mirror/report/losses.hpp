@@ -42,7 +42,5 @@ loss_plan plan_failover(const link_status& status);
 loss_plan plan_repair(const link_status& status);
 loss_plan plan_failback(const link_status& status);
 loss_plan plan_deletion(const link_status& status);
-/// For a link that is to be deleted. Empty if it leaves nothing that `apply --prune` has spared so far.
-std::string pruning_advice(const link_status& status);
 
 } // namespace troupe::mirror

@@ -149,6 +149,8 @@ public:
       return borrowing_record{id(), partition_id{number()}, {{text(), text()}, flip(), flip()}};
     case 45:
       return borrowing_survey_record{static_cast<std::uint64_t>(number())};
+    case 46:
+      return declaration_record{text(), text(), flip()};
     }
     CHECK(false, "a kind that there is not");
   }

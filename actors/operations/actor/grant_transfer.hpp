@@ -1,0 +1,12 @@
+// Carries the ACLs that `grant_acls` has given an actor over to its new name.
+#pragma once
+
+#include <troupe/admin.hpp>
+
+namespace troupe::operations {
+
+/// Grants `to` what is granted to `from`, with the new name in those ACLs that name the actor's group, topics and
+/// transactions. The grants of `from` stay until that actor is deleted. It may be repeated.
+result<void> copy_grants(admin_client& admin, const std::string& from, const std::string& to);
+
+} // namespace troupe::operations

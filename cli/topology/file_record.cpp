@@ -1,0 +1,189 @@
+#include "cli/topology/file_record.hpp"
+
+#include "actors/admin_client/declaration_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/metadata/topic_owner.hpp"
+
+#include <filesystem>
+
+namespace troupe::command {
+
+namespace {
+
+std::set<std::string> entries_declared_by(const config::topology& file) {
+  using metadata::declared_entry;
+  std::set<std::string> entries;
+  for (const auto& topic : file.topics)
+    entries.insert(declared_entry("topic", topic.name));
+  for (const auto& actor : file.actors)
+    entries.insert(declared_entry("actor", actor.definition.name));
+  for (const auto& [name, user] : file.users)
+    entries.insert(declared_entry("user", name));
+  for (const auto& acl : file.acls)
+    entries.insert(declared_entry(acl));
+  for (const auto& [entity, values] : file.quotas)
+    entries.insert(declared_entry("quota", metadata::deletion_name(entity)));
+  for (const auto& [name, link] : file.links)
+    entries.insert(declared_entry("link", name));
+  for (const auto& schema : file.schemas)
+    entries.insert(declared_entry("schema", schema.subject));
+  return entries;
+}
+
+topology::file_identity identity_of(const config::topology& file) {
+  topology::file_identity identity{.name = file.name, .path = file.path};
+  // The file with the controllers is copied to every machine, into any folder.
+  if (identity.name.empty() && file.declares_all_nodes)
+    identity.name = std::filesystem::path{file.path}.filename().string();
+  return identity;
+}
+
+std::set<std::string> recorded_file_names(const metadata::owners_by_entry& recorded) {
+  std::set<std::string> names;
+  for (const auto& [entry, owners] : recorded)
+    for (const auto& owner : owners)
+      if (owner.starts_with(metadata::file_owner_prefix))
+        names.insert(owner.substr(metadata::file_owner_prefix.size()));
+  return names;
+}
+
+/// `given` is a recorded name, or a path that may be relative.
+result<std::string> find_recorded_file(const metadata::owners_by_entry& recorded, const std::string& given) {
+  const auto names = recorded_file_names(recorded);
+  std::error_code ignored;
+  for (const auto& name : {given, std::filesystem::absolute(given, ignored).lexically_normal().string()})
+    if (names.contains(name))
+      return name;
+  return fail(errc::invalid_request, "--renamed-from: the cluster has no record of the file '" + given + "'; it knows "
+                                         + (names.empty() ? "no file" : strings::join(names, ", ")));
+}
+
+/// A starting node does not create these again, so it must not claim one that is then created by hand.
+result<void> leave_out_deleted(admin_client& admin, metadata::owners_by_entry& entries) {
+  if (entries.empty())
+    return {};
+  for (const auto* kind : {"topic", "actor", "user", "acl", "quota", "link"}) {
+    const auto deleted = admin_requests::names_deleted(admin, kind);
+    if (!deleted)
+      return fail(deleted.error().code, deleted.error().detail);
+    for (const auto& name : *deleted)
+      entries.erase(metadata::declared_entry(kind, name));
+  }
+  return {};
+}
+
+result<topology::file_ownership> without_record(const error& why, const reconcile_options& options,
+                                                reconciliation& made) {
+  if (why != errc::unsupported_version && why != errc::permission_denied)
+    return fail(why.code, why.detail);
+  const auto cause = why == errc::permission_denied ? "reading that record needs Describe on the cluster" : why.detail;
+  if (options.prune || !options.renamed_from.empty())
+    return fail(errc::invalid_request, std::string{options.prune ? "--prune" : "--renamed-from"}
+                                           + " needs the cluster's record of the file: " + cause);
+  if (options.revokes)
+    made.warnings.push_back({{}, "no user, ACL or quota is revoked", cause});
+  return topology::file_ownership{};
+}
+
+void explain_identity(const topology::file_ownership& ownership, const reconcile_options& options,
+                      reconciliation& made) {
+  const auto removes = options.prune || options.revokes;
+  if (ownership.owner().empty()) {
+    if (removes || !options.renamed_from.empty())
+      made.problems.push_back({{},
+                               "the cluster cannot tell what a file from a pipe has declared before",
+                               "write topology_name = \"...\" at its top"});
+    return;
+  }
+  for (const auto& name : ownership.predecessors())
+    made.warnings.push_back({{}, "this file takes over what was applied as " + name, {}, true});
+  for (const auto& path : ownership.namesakes()) {
+    const auto is_error = removes && ownership.is_new();
+    auto& list = is_error ? made.problems : made.warnings;
+    list.push_back({{},
+                    path + " has the same base name as this file, and declares some of the same resources",
+                    "if it is this file, apply once with --renamed-from " + path
+                        + "; a topology_name at the top identifies a file in any folder",
+                    !is_error});
+  }
+  if (options.prune && ownership.is_new() && ownership.namesakes().empty())
+    made.warnings.push_back({{},
+                             "this file has not been applied under its current name, so --prune deletes nothing",
+                             "if it was renamed or moved, add --renamed-from with its former name",
+                             true});
+}
+
+} // namespace
+
+result<topology::file_ownership> read_ownership(admin_client& admin, const config::topology& file,
+                                                const reconcile_options& options, reconciliation& made) {
+  if (options.scope == topology::plan_scope::placement)
+    return topology::file_ownership{};
+  auto recorded = admin_requests::list_declarations(admin);
+  if (!recorded)
+    return without_record(recorded.error(), options, made);
+  auto identity = identity_of(file);
+  auto declared = entries_declared_by(file);
+  if (options.scope < topology::plan_scope::placement)
+    return topology::file_ownership::for_startup(std::move(*recorded), identity, std::move(declared));
+  if (!options.renamed_from.empty()) {
+    auto former = find_recorded_file(*recorded, options.renamed_from);
+    if (!former)
+      return fail(std::move(former));
+    identity.former_name = std::move(*former);
+  }
+  auto ownership = topology::file_ownership::for_apply(std::move(*recorded), identity, std::move(declared));
+  explain_identity(ownership, options, made);
+  return ownership;
+}
+
+result<void> claim_abandoned_topics(admin_client& admin, const config::topology& file,
+                                    const topology::cluster_state& actual, topology::file_ownership& ownership) {
+  auto actors = ownership.dropped("actor");
+  for (const auto& entry : file.actors)
+    if (!entry.renamed_from.empty() && !ownership.owner().empty())
+      actors.insert(entry.renamed_from);
+  for (const auto& actor : actors)
+    for (const auto role : metadata::topic_roles) {
+      const auto topic = metadata::owned_topic(actor, role);
+      if (!actual.topics.contains(topic))
+        continue;
+      const auto configs = admin.describe_configs({admin_client::resource_type::topic, topic});
+      if (!configs)
+        return fail(configs.error().code, configs.error().detail);
+      auto names_actor = [&](const admin_client::config_entry& one) {
+        return one.name == metadata::owner_key && one.value == metadata::owner_value(actor, role);
+      };
+      const auto entry = metadata::declared_entry("topic", topic);
+      if (std::ranges::any_of(*configs, names_actor) && !ownership.has_other_file(entry))
+        ownership.add(entry, ownership.owner());
+    }
+  return {};
+}
+
+void complete_ownership(admin_client& admin, topology::file_ownership ownership, const reconcile_options& options,
+                        reconciliation& made) {
+  if (options.scope != topology::plan_scope::everything) {
+    made.record_owners = [&admin, added = ownership.additions()]() mutable {
+      return leave_out_deleted(admin, added).and_then([&] { return admin_requests::alter_declarations(admin, added); });
+    };
+    return;
+  }
+  std::map<std::string, std::size_t> kept_by_file;
+  for (const auto& entry : ownership.release_shared())
+    for (const auto& other : ownership.owners_of(entry))
+      if (other.starts_with(metadata::file_owner_prefix))
+        ++kept_by_file[other.substr(metadata::file_owner_prefix.size())];
+  for (const auto& [name, count] : kept_by_file)
+    made.warnings.push_back({{},
+                             name + " also declares " + std::to_string(count)
+                                 + " of the resources that this file no longer declares, so they stay",
+                             "if that is a former name of this file, apply once with --renamed-from " + name,
+                             true});
+  made.record_owners = [&admin, added = ownership.additions(), removed = ownership.removals()] {
+    return admin_requests::alter_declarations(admin, added, removed);
+  };
+}
+
+} // namespace troupe::command

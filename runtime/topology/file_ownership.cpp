@@ -1,0 +1,160 @@
+#include "runtime/topology/file_ownership.hpp"
+
+#include <algorithm>
+
+namespace troupe::topology {
+
+namespace {
+
+metadata::owners_by_entry owners_missing_from(const metadata::owners_by_entry& other,
+                                              const metadata::owners_by_entry& table) {
+  metadata::owners_by_entry missing;
+  for (const auto& [entry, owners] : table) {
+    const auto found = other.find(entry);
+    for (const auto& owner : owners)
+      if (found == other.end() || !found->second.contains(owner))
+        missing[entry].insert(owner);
+  }
+  return missing;
+}
+
+/// False for a file with a name, which cannot have a slash.
+bool has_base_name_of(const std::string& absolute_path, const std::string& owner) {
+  return owner.ends_with(absolute_path.substr(absolute_path.rfind('/')));
+}
+
+bool is_access_entry(const std::string& entry) {
+  return entry.starts_with("user ") || entry.starts_with("acl ") || entry.starts_with("quota ");
+}
+
+} // namespace
+
+file_ownership::file_ownership(metadata::owners_by_entry recorded, const file_identity& file,
+                               std::set<std::string> declared)
+    : is_recorded_(true), declared_(std::move(declared)), recorded_(std::move(recorded)), planned_(recorded_) {
+  if (const auto& name = file.name.empty() ? file.path : file.name; !name.empty())
+    owner_ = metadata::file_owner(name);
+  is_new_ = entries_of(owner_).empty();
+}
+
+file_ownership file_ownership::for_apply(metadata::owners_by_entry recorded, const file_identity& file,
+                                         std::set<std::string> declared) {
+  file_ownership made{std::move(recorded), file, std::move(declared)};
+  if (made.owner_.empty())
+    return made;
+  made.take_over(file.former_name);
+  if (file.name.empty())
+    made.examine_namesakes(file.path);
+  else
+    made.take_over(file.path);
+  for (const auto& entry : made.declared_)
+    made.add(entry, made.owner_);
+  return made;
+}
+
+file_ownership file_ownership::for_startup(metadata::owners_by_entry recorded, const file_identity& file,
+                                           std::set<std::string> declared) {
+  file_ownership made{std::move(recorded), file, std::move(declared)};
+  auto is_namesake = [&](const std::string& other) { return file.name.empty() && has_base_name_of(file.path, other); };
+  for (const auto& entry : made.declared_)
+    if (!made.owner_.empty() && std::ranges::none_of(made.owners_of(entry), is_namesake))
+      made.add(entry, made.owner_);
+  return made;
+}
+
+void file_ownership::take_over(const std::string& name) {
+  const auto former = metadata::file_owner(name);
+  const auto entries = entries_of(former);
+  if (former == owner_ || entries.empty())
+    return;
+  for (const auto& entry : entries) {
+    release(entry, former);
+    add(entry, owner_);
+  }
+  predecessors_.push_back(name);
+  is_new_ = false;
+}
+
+void file_ownership::examine_namesakes(const std::string& path) {
+  std::set<std::string> candidates;
+  for (const auto& [entry, owners] : planned_)
+    for (const auto& other : owners)
+      if (other != owner_ && has_base_name_of(path, other) && declared_.contains(entry))
+        candidates.insert(other);
+  for (const auto& other : candidates) {
+    const auto other_path = other.substr(metadata::file_owner_prefix.size());
+    if (is_earlier_location(entries_of(other)))
+      take_over(other_path);
+    else
+      namesakes_.push_back(other_path);
+  }
+}
+
+/// A file of the same base name is this one in another folder if this one declares all of its entries. A file that is
+/// new at its path may instead lack some users, ACLs and quotas, if it adds nothing. So a wrong match never costs data.
+bool file_ownership::is_earlier_location(const std::set<std::string>& entries) const {
+  if (std::ranges::includes(declared_, entries))
+    return true;
+  const auto keeps_data = std::ranges::all_of(
+      entries, [this](const std::string& entry) { return declared_.contains(entry) || is_access_entry(entry); });
+  return is_new_ && keeps_data && std::ranges::includes(entries, declared_);
+}
+
+const metadata::owner_set& file_ownership::owners_of(const std::string& entry) const {
+  static const metadata::owner_set none;
+  const auto found = planned_.find(entry);
+  return found == planned_.end() ? none : found->second;
+}
+
+bool file_ownership::has_other_file(const std::string& entry) const {
+  return std::ranges::any_of(owners_of(entry), [this](const std::string& other) {
+    return other != owner_ && other.starts_with(metadata::file_owner_prefix);
+  });
+}
+
+std::set<std::string> file_ownership::entries_of(const std::string& owner) const {
+  std::set<std::string> entries;
+  for (const auto& [entry, owners] : planned_)
+    if (owners.contains(owner))
+      entries.insert(entry);
+  return entries;
+}
+
+bool file_ownership::has_dropped(const std::string& entry) const {
+  return !declared_.contains(entry) && owners_of(entry).contains(owner_);
+}
+
+std::set<std::string> file_ownership::dropped(std::string_view kind) const {
+  const auto prefix = metadata::declared_entry(kind, "");
+  std::set<std::string> names;
+  for (const auto& [entry, owners] : planned_)
+    if (entry.starts_with(prefix) && owners.size() == 1 && has_dropped(entry))
+      names.insert(entry.substr(prefix.size()));
+  return names;
+}
+
+void file_ownership::add(const std::string& entry, const std::string& owner) {
+  if (is_recorded_)
+    planned_[entry].insert(owner);
+}
+
+void file_ownership::release(const std::string& entry, const std::string& owner) {
+  if (const auto found = planned_.find(entry); found != planned_.end())
+    found->second.erase(owner);
+}
+
+std::set<std::string> file_ownership::release_shared() {
+  std::set<std::string> released;
+  for (auto& [entry, owners] : planned_)
+    if (owners.size() > 1 && has_dropped(entry)) {
+      owners.erase(owner_);
+      released.insert(entry);
+    }
+  return released;
+}
+
+metadata::owners_by_entry file_ownership::additions() const { return owners_missing_from(recorded_, planned_); }
+
+metadata::owners_by_entry file_ownership::removals() const { return owners_missing_from(planned_, recorded_); }
+
+} // namespace troupe::topology

@@ -1,0 +1,84 @@
+// Which recorded resources (runtime/metadata/declarations.hpp) belong to one topology file, and how applying the file
+// changes that record. `--prune` deletes only what this class reports as dropped.
+#pragma once
+
+#include "runtime/metadata/declarations.hpp"
+
+#include <vector>
+
+namespace troupe::topology {
+
+struct file_identity {
+  std::string name = {};        ///< if set, the file is the same wherever it is
+  std::string path = {};        ///< absolute; it identifies a file without a name. Empty for a pipe
+  std::string former_name = {}; ///< a name or path that the user says the file has had
+};
+
+class file_ownership {
+public:
+  /// For a cluster that records nothing: the file owns nothing.
+  file_ownership() = default;
+
+  /// The file becomes an owner of every entry in `declared`. It takes over the entries that are recorded for its former
+  /// name, for its own path, and for an earlier location (see is_earlier_location).
+  static file_ownership for_apply(metadata::owners_by_entry recorded, const file_identity& file,
+                                  std::set<std::string> declared);
+  /// A starting node may have an outdated copy of a file. So it takes over nothing, and leaves an entry to a
+  /// file of the same base name that has it.
+  static file_ownership for_startup(metadata::owners_by_entry recorded, const file_identity& file,
+                                    std::set<std::string> declared);
+
+  bool is_recorded() const { return is_recorded_; }
+  /// Empty if the file has neither a name nor a path.
+  const std::string& owner() const { return owner_; }
+  /// Whether the cluster has no record of the file, under any of its names.
+  bool is_new() const { return is_new_; }
+  /// The names of the files that this one takes over.
+  const std::vector<std::string>& predecessors() const { return predecessors_; }
+  /// The paths of other files with the same base name and some common entries. One of them may be this file.
+  const std::vector<std::string>& namesakes() const { return namesakes_; }
+
+  /// With the changes so far.
+  const metadata::owner_set& owners_of(const std::string& entry) const;
+  bool was_recorded(const std::string& entry) const { return recorded_.contains(entry); }
+  bool has_other_file(const std::string& entry) const;
+  /// The entries that have this owner, with the changes so far.
+  std::set<std::string> entries_of(const std::string& owner) const;
+  /// Whether the file has declared the entry before, and no longer does.
+  bool has_dropped(const std::string& entry) const;
+  /// The names of the resources of one kind that the file has dropped, and that have no other owner.
+  std::set<std::string> dropped(std::string_view kind) const;
+
+  void add(const std::string& entry, const std::string& owner);
+  void release(const std::string& entry, const std::string& owner);
+  /// Gives up each dropped entry that has another owner, so that the last owner can prune it. Returns those entries.
+  std::set<std::string> release_shared();
+  /// Gives up the dropped entries of a kind whose resources do not exist.
+  template <class Names>
+  void release_missing(std::string_view kind, const Names& existing) {
+    for (const auto& name : dropped(kind))
+      if (!existing.contains(name))
+        release(metadata::declared_entry(kind, name), owner_);
+  }
+
+  metadata::owners_by_entry additions() const;
+  metadata::owners_by_entry removals() const;
+
+private:
+  file_ownership(metadata::owners_by_entry recorded, const file_identity& file, std::set<std::string> declared);
+
+  void take_over(const std::string& name);
+  void examine_namesakes(const std::string& path);
+  bool is_earlier_location(const std::set<std::string>& entries) const;
+
+  bool is_recorded_ = false;
+  bool is_new_ = true;
+  std::string owner_;
+  std::set<std::string> declared_;
+  metadata::owners_by_entry recorded_; ///< as the cluster has it
+  metadata::owners_by_entry planned_;  ///< as it is to be
+  std::vector<std::string> predecessors_;
+  std::vector<std::string> namesakes_;
+};
+
+} // namespace troupe::topology
