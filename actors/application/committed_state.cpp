@@ -50,12 +50,6 @@ std::int32_t partitions_of(const optional_topic& topic) {
   return topic ? static_cast<std::int32_t>(topic->partitions.size()) : 0;
 }
 
-result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& topic) {
-  if (auto created = admin.create_topic(topic); !created && created.error() != errc::topic_already_exists)
-    return fail(created.error().code, "cannot create topic '" + topic.name + "': " + created.error().detail);
-  return admin.await_topic(topic.name).map([](const auto&) {});
-}
-
 result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level) {
   return admin
       .call_broker<wire::api_versions_response>(admin_client::any_broker, wire::api_versions_request{"troupe", "1"})

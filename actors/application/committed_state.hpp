@@ -11,7 +11,6 @@ using optional_topic = std::optional<admin_client::topic_info>;
 
 result<optional_topic> topic_if_any(admin_client& admin, const std::string& name);
 std::int32_t partitions_of(const optional_topic& topic);
-result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& topic);
 /// Whether the cluster's `metadata.version` is at least `level`.
 result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level);
 /// Polls until `holds` is true.

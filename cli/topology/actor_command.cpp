@@ -9,6 +9,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/topology/actor_adopt_command.hpp"
 #include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_delete_command.hpp"
 #include "cli/topology/actor_move_command.hpp"
@@ -232,6 +233,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
   add_actor_delete_command(*actor, chosen);
+  add_actor_adopt_command(*actor, chosen);
   add_actor_wait_command(*actor, chosen);
   add_close_windows_command(*actor, chosen);
   add_actor_move_commands(*actor, chosen);

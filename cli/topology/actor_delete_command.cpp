@@ -24,6 +24,8 @@ std::vector<std::string> deletion_notes(const operations::actor_deletion& plan) 
   if (!plan.deletes_state)
     notes.emplace_back("a new actor of this name continues with what is kept, until the offsets expire after "
                        "offsets_retention_minutes; --delete-state deletes it all");
+  for (const auto& topic : plan.unowned_topics)
+    notes.push_back("topic '" + topic + "' is left alone, because it does not belong to the actor");
   return notes;
 }
 
@@ -75,7 +77,7 @@ void add_actor_delete_command(CLI::App& actor, invocation& chosen) {
       "  troupe actor delete counter\n  troupe actor delete counter --delete-state --yes\n", delete_one_actor);
   added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
   added->add_flag("--delete-state", added.arguments->deletes_state,
-                  "Also delete its offsets, its changelog and its repartition topic");
+                  "Also delete its offsets and the topics that it owns");
   added->add_flag("-y,--yes", added.arguments->is_confirmed, "Delete it without asking");
   add_dry_run_flag(*added.app, added.arguments->is_dry_run);
 }

@@ -1,10 +1,8 @@
 #include "cli/topology/actor_recovery_command.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/operations/actor/actor_deletion.hpp"
 #include "actors/operations/actor/actor_reset.hpp"
 #include "actors/operations/permission_check.hpp"
-#include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
@@ -82,14 +80,6 @@ void show_actor_reset(const actor_recovery_arguments& arguments, const streams& 
            << partitions.size() << (partitions.size() == 1 ? " partition)\n" : " partitions)\n");
 }
 
-/// An actor creates its changelog as a compacted topic with the size limits of its repartition topic.
-bool is_created_by_actor(admin_client::new_topic changelog) {
-  const auto limits = worker::repartition_configs();
-  auto& configs = changelog.configs;
-  return configs["cleanup.policy"] == "compact" && configs["segment.bytes"] == limits.at("segment.bytes")
-         && configs["max.message.bytes"] == limits.at("max.message.bytes");
-}
-
 int reset_actor_state(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
   auto where = read_start(to, arguments.where);
   if (!where)
@@ -98,11 +88,9 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
                                            arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
     return report(to, plan.error());
-  // A type or a script without state may have replaced one that had some.
-  const auto may_keep_state =
-      (plan->changelog && is_created_by_actor(*plan->changelog))
-      || admin_requests::find_actor(admin, arguments.name).map(may_have_changelog).value_or(true);
-  *plan = operations::identify_state(admin, std::move(*plan), may_keep_state);
+  // Its offsets would move back while its state stays, so that it would count the inputs twice.
+  if (plan->unverified_role && admin_requests::find_actor(admin, arguments.name).map(may_have_changelog).value_or(true))
+    return report(to, metadata::unowned_topic_error(arguments.name, *plan->unverified_role));
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
   if (plan->may_reorder)

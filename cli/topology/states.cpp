@@ -6,6 +6,7 @@
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "config/node/broker_settings.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 #include <algorithm>
 
@@ -61,6 +62,8 @@ struct cluster_state_reader {
         auto is_of_restore = entry.name == metadata::restored_from_key || entry.name == metadata::delete_restored_key;
         if (is_of_restore && !desired.topics.at(name).configs.contains(entry.name))
           continue; // `troupe restore` has set it, so the file does not reset it
+        if (entry.name == metadata::owner_key && !desired.topics.at(name).configs.contains(entry.name))
+          continue; // it stays with the topic
         auto is_override = entry.source == config_source::topic;
         if (is_override)
           topic.overrides[entry.name] = entry.value.value_or("");

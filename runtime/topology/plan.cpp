@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/partition_growth.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
@@ -396,8 +397,8 @@ std::set<std::string> undeclared_topics(const desired_state& desired, const clus
     if (!desired.topics.contains(name) && metadata::traits_of(name).is_prunable && !topic.has_link)
       names.insert(name);
   for (auto& [name, actor] : desired.actors) {
-    names.erase(metadata::changelog_topic(name));
-    names.erase(metadata::repartition_topic(name));
+    for (const auto role : metadata::topic_roles)
+      names.erase(metadata::owned_topic(name, role));
     for (auto& [key, topic] : topics_of(actor))
       names.erase(topic);
   }

@@ -4,8 +4,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/application/committed_state.hpp"
-#include "actors/application/topic_content.hpp"
-#include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
@@ -34,7 +33,7 @@ public:
       return fail(std::move(unmasked));
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
-    auto paused = check_new_name().and_then([&] { return check_new_repartition_topic(*actor); }).and_then([&] {
+    auto paused = check_new_name().and_then([&] { return find_copied_roles(*actor); }).and_then([&] {
       return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
     });
     if (!paused || is_dry_run)
@@ -77,22 +76,29 @@ private:
     return {};
   }
 
-  /// The copy replaces that topic, so it must not be a user's.
-  result<void> check_new_repartition_topic(const metadata::actor_definition& actor) {
-    const auto topic = metadata::repartition_topic(to_);
-    auto exists = [this](const std::string& name) {
-      return application_support::partitions_of(application_support::topic_if_any(admin_, name).value_or(std::nullopt))
-             > 0;
-    };
-    if (has_copy_ || worker::names_repartition_topic(actor) || !exists(metadata::repartition_topic(from_))
-        || !exists(topic))
-      return {};
-    auto content = application_support::repartition_content(admin_, topic);
-    if (!content)
-      return fail(std::move(content));
-    if (*content == application_support::topic_content::of_user)
-      return fail(errc::invalid_argument,
-                  "the topic '" + topic + "' already has data: delete it, or choose another name");
+  /// Finds the topics to copy. Each copy replaces the topic of its name, which therefore must not be a user's.
+  result<void> find_copied_roles(const metadata::actor_definition& actor) {
+    auto commits = fetch_group_commits(admin_, from_, false);
+    if (!commits)
+      return fail(std::move(commits));
+    auto renamed = actor;
+    renamed.name = to_;
+    for (const auto role : metadata::topic_roles) {
+      using kind = topic_standing::kind;
+      auto original = standing_of(admin_, actor, role);
+      if (!original)
+        return fail(std::move(original));
+      const auto is_unused = original->is == kind::foreign || (original->is == kind::unverified && commits->empty());
+      if (!original->topic || is_unused)
+        continue;
+      auto replaced = standing_of(admin_, renamed, role);
+      if (!replaced)
+        return fail(std::move(replaced));
+      if (!has_copy_ && (replaced->is == kind::foreign || replaced->is == kind::unverified))
+        return fail(errc::invalid_argument,
+                    "the topic '" + replaced->topic->name + "' already has data: delete it, or choose another name");
+      copied_roles_.insert(role);
+    }
     return {};
   }
 
@@ -106,13 +112,19 @@ private:
     if (auto noted = note_former_name(actor, commits); !noted)
       return noted;
     const auto letters = take_letter_positions(actor.dead_letter_topic, commits);
-    auto changelog = create_like(state->changelog, metadata::changelog_topic(to_));
+    if (!copied_roles_.contains(metadata::topic_role::changelog)) {
+      state->changelog.reset();
+      state->rows.clear();
+    }
+    auto changelog = create_like(state->changelog, metadata::topic_role::changelog);
+    if (!changelog)
+      return fail(std::move(changelog));
     application_support::atomic_write write{application_support::move_transaction(to_), {}, to_, {}};
-    if (auto copied = changelog.and_then([&](const auto&) {
-          return worker::names_repartition_topic(actor) ? result<void>{} : copy_repartitioned(commits, write);
-        });
-        !copied)
-      return copied;
+    if (auto deleted = delete_former_replays(); !deleted)
+      return deleted;
+    for (const auto role : {metadata::topic_role::repartition, metadata::topic_role::replay})
+      if (auto copied = copied_roles_.contains(role) ? copy_unhandled(role, commits, write) : result<void>{}; !copied)
+        return copied;
     if (*changelog)
       write.new_topics.push_back(**changelog);
     if (auto source = commits.extract({metadata::changelog_topic(from_), partition_id{0}}))
@@ -134,6 +146,15 @@ private:
       return all;
     };
     return application_support::write_atomically(admin_, std::move(write));
+  }
+
+  /// Those of an earlier actor of the new name, which the renamed one would otherwise handle.
+  result<void> delete_former_replays() {
+    if (copied_roles_.contains(metadata::topic_role::replay))
+      return {};
+    return standing_of(admin_, {to_}, metadata::topic_role::replay).and_then([this](const topic_standing& former) {
+      return former.is_actors() ? admin_.delete_topic(former.topic->name) : result<void>{};
+    });
   }
 
   /// The dead letters and the replayed copies that are written by now have the former name.
@@ -171,31 +192,37 @@ private:
 
   /// Replaces an earlier copy, because the old actor may have run since.
   result<application_support::optional_topic> create_like(const application_support::optional_topic& original,
-                                                          const std::string& name) {
+                                                          metadata::topic_role role) {
+    const auto name = metadata::owned_topic(to_, role);
     auto earlier = original ? application_support::topic_if_any(admin_, name) : application_support::optional_topic{};
     if (!original || !earlier)
       return earlier;
     auto settings = admin_requests::settings_of_topic(admin_, *original);
     if (!settings)
       return fail(std::move(settings));
-    settings->name = name;
     auto is_replaced = [&] {
       return admin_.await_topic(name).map([&](const auto& topic) { return !*earlier || topic.id != (*earlier)->id; });
     };
     return (*earlier ? admin_.delete_topic(name) : result<void>{})
-        .and_then([&] { return application_support::ensure_topic(admin_, *settings); })
+        .and_then([&] { return create_owned_topic(admin_, to_, role, *settings); })
+        .or_else([](const error& why) -> result<void> { // the response to an earlier attempt may have been lost
+          if (why == errc::topic_already_exists)
+            return {};
+          return fail(why.code, why.detail);
+        })
         .and_then([&] {
           return application_support::await_condition(admin_, "topic '" + name + "' is created again", is_replaced);
         })
         .and_then([&] { return application_support::topic_if_any(admin_, name); });
   }
 
-  /// The records that were forwarded and are not handled yet.
-  result<void> copy_repartitioned(client::offset_map& commits, application_support::atomic_write& write) {
-    const auto old_topic = metadata::repartition_topic(from_);
-    const auto new_topic = metadata::repartition_topic(to_);
+  /// The records that were forwarded or replayed, and are not handled yet.
+  result<void> copy_unhandled(metadata::topic_role role, client::offset_map& commits,
+                              application_support::atomic_write& write) {
+    const auto old_topic = metadata::owned_topic(from_, role);
+    const auto new_topic = metadata::owned_topic(to_, role);
     auto created = application_support::topic_if_any(admin_, old_topic).and_then([&](const auto& found) {
-      return create_like(found, new_topic);
+      return create_like(found, role);
     });
     if (!created || !*created)
       return created.map([](const auto&) {});
@@ -218,6 +245,9 @@ private:
               admin_, {old_topic, partition}, handled ? handled.mapped().next : offset{0}, end, add);
           !read)
         return read;
+      // Where no owner is recorded, this commit shows whose the copied records are.
+      if (write.records.contains(new_topic))
+        commits[{new_topic, partition}] = {offset{0}};
       if (before_cut > 0)
         commits[{new_topic, partition}] = {
             offset{0}, no_leader_epoch, to_words(worker::input_mark{.cuts = {{worker::forwarded_stage, before_cut}}})};
@@ -229,6 +259,7 @@ private:
   std::string from_;
   std::string to_;
   std::int64_t origin_ = worker::name_hash(from_);
+  std::set<metadata::topic_role> copied_roles_;
   bool has_copy_ = false;
 };
 

@@ -4,6 +4,7 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
@@ -153,6 +154,8 @@ private:
     report_.stays_paused = actor.paused;
     inputs_ = actor.inputs;
     std::erase(inputs_, repartition_);
+    if (auto owned = check_owners(target->is_placed ? actor : metadata::actor_definition{name_}); !owned)
+      return owned;
     auto topics = inputs_;
     topics.push_back(metadata::changelog_topic(name_));
     std::map<std::string, std::int32_t> counts;
@@ -187,6 +190,17 @@ private:
                       + std::to_string(static_cast<int>(metadata::metadata_level::lowest_served)) + ": "
                       + std::string{metadata::finalize_upgrade_hint});
     return require_keyed_type(admin_, actor).and_then([this] { return check_other_readers(); });
+  }
+
+  result<void> check_owners(const metadata::actor_definition& actor) {
+    for (const auto role : {metadata::topic_role::changelog, metadata::topic_role::repartition}) {
+      auto standing = standing_of(admin_, actor, role);
+      if (!standing)
+        return fail(std::move(standing));
+      if (standing->is == topic_standing::kind::foreign)
+        return tl::unexpected<error>(metadata::unowned_topic_error(name_, role));
+    }
+    return {};
   }
 
   result<void> check_other_readers() {
@@ -231,7 +245,8 @@ private:
     has_begun_ = true;
     const auto& changelog = *state_.changelog;
     const auto replicas = static_cast<std::int16_t>(changelog.partitions.at(0).replicas.size());
-    auto done = application_support::ensure_topic(admin_, {repartition_, 1, replicas, worker::repartition_configs()});
+    auto done = ensure_owned_topic(admin_, name_, metadata::topic_role::repartition,
+                                   {repartition_, 1, replicas, worker::repartition_configs()});
     done = done.and_then([&] { return grow_topic(admin_, changelog.name, choices_.instances); });
     for (const auto& topic : growing_)
       done = done.and_then([&] { return admin_.list_offsets(topic, admin_client::latest); })

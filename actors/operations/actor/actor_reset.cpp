@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
@@ -11,7 +12,7 @@ namespace {
 
 /// A source has its commit on the changelog. Without one, a node that saw the old changelog would report a loss.
 result<void> create_changelog_again(admin_client& admin, const actor_reset& plan, bool is_source) {
-  auto created = admin.create_topic(*plan.changelog);
+  auto created = create_owned_topic(admin, plan.name, metadata::topic_role::changelog, *plan.changelog);
   if (!created && created.error() != errc::topic_already_exists)
     return fail(created.error().code, "state and offsets are reset, but topic '" + plan.changelog->name
                                           + "' was not created again with its settings: " + created.error().detail);
@@ -30,22 +31,50 @@ void pass_dead_letters(admin_client& admin, const actor_reset& plan) {
 }
 
 /// Inputs that are read again are repartitioned again. An entity forwards records only if it finds the topic.
-result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, client::offset_map& commits) {
-  const auto topic = metadata::repartition_topic(plan.name);
-  if (!plan.offsets || plan.offsets->contains(topic) || plan.has_users_repartition)
-    return {};
-  const auto had_commits = std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; }) > 0;
-  if (!had_commits && !plan.has_orphaned_forwards)
-    return {};
+result<void> empty_topic(admin_client& admin, const actor_reset& plan, metadata::topic_role role,
+                         client::offset_map& commits) {
+  const auto topic = metadata::owned_topic(plan.name, role);
+  std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; });
   auto settings = admin.describe_topic(topic).and_then(
       [&](const auto& found) { return admin_requests::settings_of_topic(admin, found); });
   if (auto deleted = admin.delete_topic(topic); !deleted)
     return fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
-  if (settings && plan.changelog)
+  if (!settings || role == metadata::topic_role::replay) // the next replay creates that one
+    return {};
+  if (plan.changelog)
     settings->partitions = plan.changelog->partitions;
-  (void)settings.and_then(
-      [&](const auto& same) { return admin.create_topic(same); }); // else the actor says what it lacks
+  (void)create_owned_topic(admin, plan.name, role, *settings); // else the actor says what it lacks
   return {};
+}
+
+/// Adds the topic to the plan if it is the actor's. The changelog is created again with `instances` partitions, if
+/// given.
+result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definition& actor, metadata::topic_role role,
+                              std::optional<std::int32_t> instances, actor_reset& plan) {
+  const auto is_changelog = role == metadata::topic_role::changelog;
+  const auto topic = metadata::owned_topic(actor.name, role);
+  if (!is_changelog && (!plan.offsets || plan.offsets->contains(topic)))
+    return {};
+  auto standing = standing_of(admin, actor, role);
+  if (!standing || !standing->topic)
+    return standing.map([](const auto&) {});
+  if (standing->is == topic_standing::kind::unverified && !plan.unverified_role)
+    plan.unverified_role = role;
+  if (!standing->is_actors()) {
+    plan.warnings.push_back("topic '" + topic + "' is left alone, because it does not belong to actor '" + actor.name
+                            + "'");
+    if (role == metadata::topic_role::repartition)
+      plan.may_reorder = false;
+    return {};
+  }
+  if (!is_changelog) {
+    plan.emptied_roles.push_back(role);
+    return {};
+  }
+  return admin_requests::settings_of_topic(admin, *standing->topic).map([&](admin_client::new_topic copy) {
+    copy.partitions = instances.value_or(copy.partitions);
+    plan.changelog = std::move(copy);
+  });
 }
 
 /// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
@@ -117,18 +146,15 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
     if (actor.placement != metadata::actor_placement::singleton)
       instances = std::max(instances, static_cast<std::int32_t>(topic->partitions.size()));
   }
-  auto changelog = admin.describe_topic(metadata::changelog_topic(name));
-  if (!changelog && changelog.error() != errc::not_found)
-    return fail(std::move(changelog));
-  if (!changelog || actor.is_queue())
+  if (actor.is_queue())
     return plan;
-  return admin_requests::settings_of_topic(admin, *changelog).map([&](admin_client::new_topic copy) {
-    if (target->is_placed)
-      copy.partitions = instances;
-    plan.changelog = std::move(copy);
-    plan.warnings = reset_warnings(admin, actor);
-    return plan;
-  });
+  const auto partitions = target->is_placed ? std::optional{instances} : std::nullopt;
+  for (const auto role : metadata::topic_roles)
+    if (auto planned = plan_topic_reset(admin, actor, role, partitions, plan); !planned)
+      return fail(std::move(planned));
+  if (plan.changelog)
+    std::ranges::move(reset_warnings(admin, actor), std::back_inserter(plan.warnings));
+  return plan;
 }
 
 result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
@@ -144,8 +170,9 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
       return fail(deleted.error().code,
                   "cannot delete topic '" + plan.changelog->name + "': " + deleted.error().detail);
     auto is_source = commits->erase({metadata::changelog_topic(plan.name), partition_id{0}}) > 0;
-    if (auto dropped = drop_repartitioned(admin, plan, *commits); !dropped)
-      return dropped;
+    for (const auto role : plan.emptied_roles)
+      if (auto emptied = empty_topic(admin, plan, role, *commits); !emptied)
+        return emptied;
     // An offset outside the inputs is a position in the dead-letter topic, so there are replayed letters.
     const auto has_replays = plan.offsets && std::ranges::any_of(*commits, [&](const auto& one) {
                                return !plan.offsets->contains(one.first.topic);

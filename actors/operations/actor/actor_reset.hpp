@@ -4,6 +4,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/start_point.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 namespace troupe::operations {
 
@@ -15,8 +16,10 @@ struct actor_reset {
   std::string dead_letter_topic{}; ///< if the originals of its letters are read again, so that none may be replayed
   bool may_reorder = false;        ///< a key's records may be in several partitions, which are merged by time
   std::vector<std::string> warnings{};
-  bool has_orphaned_forwards = false; ///< the repartition topic is the actor's, although no commit refers to it
-  bool has_users_repartition = false; ///< that topic is a user's, although a commit may refer to it
+  /// Its repartition and replay topics. Their records are copies, which a reset of the offsets makes obsolete.
+  std::vector<metadata::topic_role> emptied_roles{};
+  /// One with records that are not known to be the actor's, but that it could go on using; see topic_standing.
+  std::optional<metadata::topic_role> unverified_role{};
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

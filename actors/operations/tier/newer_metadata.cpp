@@ -9,6 +9,7 @@
 #include "actors/operations/topic_changes.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/object_requests.hpp"
@@ -163,6 +164,8 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
     auto theirs = stored_configs.find(one.name);
     auto value = theirs == stored_configs.end() ? std::nullopt : std::optional{theirs->second};
     if (value == (one.source == admin_client::config_source::topic ? one.value : std::nullopt))
+      continue;
+    if (one.name == metadata::owner_key && !value) // the store's metadata may be older than the adoption
       continue;
     const auto stays = is_kept || (keeps_retention && is_retention_limit(one.name));
     if (is_taken_config(one.name) && (!stays || longer.contains(one.name)))

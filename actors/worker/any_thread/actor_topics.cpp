@@ -3,6 +3,7 @@
 #include "actors/worker/any_thread/actor_request.hpp"
 #include "actors/worker/any_thread/topology_view.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/create_topics.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -32,6 +33,25 @@ std::optional<changelog_shape> missing_repartition(const placed_settings& actor,
   shape.exists = topic != nullptr;
   shape.is_repartition = true;
   return shape;
+}
+
+/// Apache Kafka and older releases refuse the owner, which is the last config, so it tries again without that.
+void send_creation(caf::event_based_actor* self, const std::shared_ptr<const cluster_access>& cluster,
+                   wire::create_topics_request request, const std::function<void(const std::string&)>& report) {
+  auto on_response = [=](const result<wire::create_topics_response>& response) {
+    if (!response)
+      return report(response.error().message());
+    const auto refuses_config = std::ranges::any_of(response->topics, [](const auto& one) {
+      return wire::error_code{one.error_code} == wire::error_code::invalid_config;
+    });
+    if (!refuses_config || request.topics.front().configs.back().name != metadata::owner_key)
+      return report(refusal_in(response->topics, wire::error_code::topic_already_exists));
+    auto without_owner = request;
+    without_owner.topics.front().configs.pop_back();
+    send_creation(self, cluster, std::move(without_owner), report);
+  };
+  request_in<wire::create_topics_response>(self, *cluster, client::destination::any_broker(), std::move(request), {},
+                                           on_response);
 }
 
 } // namespace
@@ -72,10 +92,7 @@ std::int32_t partition_count(const metadata::metadata_image& image, const std::s
 }
 
 bool names_repartition_topic(const metadata::actor_definition& actor) {
-  const auto topic = metadata::repartition_topic(actor.name);
-  return actor.dead_letter_topic == topic
-         || std::ranges::any_of(std::array{&actor.inputs, &actor.outputs, &actor.tables},
-                                [&](const auto* names) { return std::ranges::count(*names, topic) > 0; });
+  return metadata::names_topic(actor, metadata::repartition_topic(actor.name));
 }
 
 bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog) {
@@ -152,10 +169,12 @@ void create_changelog(caf::event_based_actor* self, const placed_settings& actor
     for (const auto& [key, value] : repartition_configs())
       request.topics.front().configs.push_back({key, value});
   }
-  request_in<wire::create_topics_response>(self, *actor.cluster, to, request, {}, [report](auto response) {
-    report(response ? refusal_in(response->topics, wire::error_code::topic_already_exists)
-                    : response.error().message());
-  });
+  const auto catalog = actor.actors ? actor.actors->topics() : nullptr;
+  if (!catalog || catalog->image->level() >= metadata::metadata_level::recorded_owners) {
+    const auto role = shape.is_repartition ? metadata::topic_role::repartition : metadata::topic_role::changelog;
+    request.topics.front().configs.push_back({std::string{metadata::owner_key}, metadata::owner_value(name, role)});
+  }
+  send_creation(self, actor.cluster, std::move(request), report);
 }
 
 } // namespace troupe::worker

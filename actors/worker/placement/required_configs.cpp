@@ -163,4 +163,10 @@ void require_configs(caf::event_based_actor* self, const placed_settings& actor,
   });
 }
 
+void read_topic_config(caf::event_based_actor* self, const placed_settings& actor, const std::string& topic,
+                       std::string_view key, const std::function<void(const std::string&)>& done) {
+  read_configs(self, actor, client::destination::any_broker(), topic_config_resource, topic,
+               [wanted = std::string{key}, done](const error&, config_values found) { done(found[wanted]); });
+}
+
 } // namespace troupe::worker

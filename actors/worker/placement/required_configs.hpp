@@ -11,4 +11,8 @@ namespace troupe::worker {
 void require_configs(caf::event_based_actor* self, const placed_settings& actor, const metadata::metadata_image& image,
                      const std::function<void(const error&)>& done);
 
+/// Calls `done` in `self`, with an empty string if the config is not set or cannot be read.
+void read_topic_config(caf::event_based_actor* self, const placed_settings& actor, const std::string& topic,
+                       std::string_view key, const std::function<void(const std::string&)>& done);
+
 } // namespace troupe::worker

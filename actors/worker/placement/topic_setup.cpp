@@ -30,6 +30,12 @@ void topic_setup::follow(metadata::image_ptr image) {
 
 void topic_setup::check() {
   adopt_repartition_topic();
+  if (!claims_.check(image_)) { // first, so that nothing grows or configures a topic that is not the actor's
+    has_topics_ = false;
+    if (claims_.obstacle() != errc::none)
+      show_obstacle(claims_.obstacle());
+    return owner_.checked();
+  }
   auto missing = missing_changelog(actor_, *image_);
   must_rescale_ = actor_.is_keyed() && !missing && missing.error() == errc::invalid_partitions;
   if (has_topics_ && !missing && missing.error() == errc::unknown_topic_or_partition)
@@ -120,8 +126,8 @@ void topic_setup::show_obstacle(const error& what) {
   time_obstacles(!what.detail.empty() && !is_loading_table);
   if (what.detail.empty())
     return;
-  const auto is_known_to_last =
-      what == errc::unknown_topic_or_partition || what == errc::invalid_partitions || what == errc::no_space;
+  const auto is_known_to_last = what == errc::unknown_topic_or_partition || what == errc::invalid_partitions
+                                || what == errc::no_space || what == errc::in_use;
   obstacle_ = actor_.statuses->add({.actor = actor_.definition.name,
                                     .last_error = what.detail,
                                     .needs_operator = is_known_to_last || (is_lasting_ && *is_lasting_)});

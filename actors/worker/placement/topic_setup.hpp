@@ -4,6 +4,7 @@
 
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/placement/table_loaders.hpp"
+#include "actors/worker/placement/topic_claims.hpp"
 
 namespace troupe::worker {
 
@@ -48,6 +49,7 @@ private:
   table_loaders& tables_;
   owner owner_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
+  topic_claims claims_{self_, actor_, [this] { check(); }};
   status_entry obstacle_;
   /// Exists while one obstacle follows another, and says whether they have lasted long enough to be a problem.
   std::shared_ptr<bool> is_lasting_;

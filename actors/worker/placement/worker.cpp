@@ -9,6 +9,7 @@
 #include "actors/worker/placement/ownership.hpp"
 #include "actors/worker/placement/placed_actor.hpp"
 #include "actors/worker/placement/read_router.hpp"
+#include "actors/worker/placement/topic_adopter.hpp"
 #include "actors/worker/placement/type_resolver.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/image.hpp"
@@ -98,6 +99,8 @@ private:
       directory_->set_topics(std::make_shared<const topic_catalog>(
           topic_catalog{image_, settings_.topic_defaults, settings_.node, settings_.is_broker}));
     const auto& delta = *update.delta;
+    if (settings_.is_broker)
+      adopter_.follow(image_, delta);
     has_unread_definitions_ |= delta.everything || delta.actors || delta.cluster;
     if (!is_pausing_ || delta.everything || delta.cluster)
       follow_definitions();
@@ -205,7 +208,8 @@ private:
                                         .actors = directory_,
                                         .standby_statuses = standby_statuses_,
                                         .backends = settings_.backends,
-                                        .schemas = registry_links_[definition.principal]},
+                                        .schemas = registry_links_[definition.principal],
+                                        .connect_as_node = connect_as_node_},
                                        [cause](const error& why) { *cause = why.detail; });
       if (one.failures > 0)
         await_recovery(one);
@@ -394,6 +398,10 @@ private:
   std::set<std::string> paused_;                                          ///< including the actors that cannot run here
   std::optional<type_resolver> types_;
   std::optional<member_evictor> evictor_;
+  std::function<std::shared_ptr<const cluster_access>()> connect_as_node_ = [connect = settings_.connect] {
+    return connect(std::nullopt);
+  };
+  topic_adopter adopter_{self_, connect_as_node_};
   std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();
   read_router reads_{self_, settings_.node, settings_.gate, settings_.board,
                      [this](const std::string& actor) { return running_actor(actor); }};

@@ -4,6 +4,7 @@
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include <troupe/check.hpp>
 
@@ -238,6 +239,7 @@ std::vector<effective_config> topic_defaults::describe(const config_overrides& t
     });
     if (option.name == "min.insync.replicas")
       shown.synonyms.back().value = std::to_string(effective_min_insync({}, replication_factor));
+    shown.read_only = option.name == owner_key; // so MirrorMaker 2 does not copy it to Apache Kafka
     shown.value = shown.synonyms.front().value;
     shown.source = shown.synonyms.front().source;
   }

@@ -4,6 +4,7 @@
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -75,6 +76,10 @@ void set_subject_strategy(topic_options& to, std::string_view value) {
 constexpr std::string_view of_node;
 
 constexpr topic_row topic_table[] = {
+    {.is = words(owner_key, text, "", "", full,
+                 "The actor that owns the topic, and the topic's role, as ACTOR/ROLE. Troupe sets it, and no change of "
+                 "configs removes it."),
+     .since = metadata_level::recorded_owners},
     {words("cleanup.policy", list, "delete", "compact,delete", full,
            "delete removes old segments by age and size; compact keeps the latest record for each key and rejects "
            "records without a key. An empty list keeps every record."),

@@ -10,6 +10,7 @@
 #include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 #include <algorithm>
 #include <map>
@@ -181,6 +182,28 @@ error check_managed_configs(const metadata_image& image, const altered_resource&
   return {};
 }
 
+/// A client's change of a topic, corrected so that the topic keeps its owner.
+result<altered_resource> keeping_owner(const metadata_image& image, altered_resource wanted) {
+  const auto* known = image.find_topic(wanted.name);
+  if (known == nullptr)
+    return wanted;
+  const std::string key{owner_key};
+  // Tools that write back what they have described send the empty default.
+  std::erase_if(wanted.changes, [&](const config_change& one) {
+    return one.key == key && one.operation == config_operation::set && one.value.value_or("").empty();
+  });
+  if (!is_owned(*known))
+    return wanted;
+  const auto& owner = known->configs.at(key);
+  const auto change = std::ranges::find(wanted.changes, key, &config_change::key);
+  if (change == wanted.changes.end())
+    wanted.changes.push_back({key, config_operation::set, owner});
+  else if (change->operation == config_operation::remove)
+    return fail(errc::invalid_config, key + " cannot be removed: topic " + wanted.name + " belongs to " + owner
+                                          + " until the topic is deleted");
+  return wanted;
+}
+
 } // namespace
 
 error config_control::alter_topic(const altered_resource& wanted) {
@@ -198,6 +221,10 @@ error config_control::alter_topic(const altered_resource& wanted) {
     return std::move(after).error();
   if (auto valid = validate_topic_options(*after, into().gives_hints()); !valid)
     return std::move(valid).error();
+  if (const auto named = after->find(owner_key); named != after->end() && !is_owner_of(named->second, wanted.name))
+    return {errc::invalid_config, named->first + " = " + named->second.substr(0, quoted_name_max_bytes)
+                                      + ": must be ACTOR/ROLE of a topic that is named ACTOR-ROLE, where ROLE is "
+                                        "changelog, repartition or replay"};
   // 0.3.0 accepted it on _schemas, where it has no effect now.
   if (auto allowed = check_write_caching(wanted.name, *after);
       !allowed && check_write_caching(wanted.name, known->configs))
@@ -327,10 +354,14 @@ error config_control::alter_one(const altered_resource& wanted) {
     return alter_client_metrics(wanted);
   case resource_kind::group:
     return alter_group(wanted);
-  case resource_kind::topic:
-    if (auto wrong = check_managed_configs(image(), wanted); wrong.code != errc::none)
+  case resource_kind::topic: {
+    auto corrected = keeping_owner(image(), wanted);
+    if (!corrected)
+      return std::move(corrected).error();
+    if (auto wrong = check_managed_configs(image(), *corrected); wrong.code != errc::none)
       return wrong;
-    return alter_topic(wanted);
+    return alter_topic(*corrected);
+  }
   case resource_kind::broker:
     return alter_broker(wanted);
   case resource_kind::actor:

@@ -11,6 +11,7 @@
 #include "runtime/metadata/partition_queries.hpp"
 #include "runtime/metadata/restored_origin.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
@@ -114,7 +115,9 @@ result<config_overrides> check_configs(const new_topic& wanted, bool with_hint) 
   for (auto& [key, value] : wanted.configs) {
     if (!value)
       return fail(errc::invalid_config, key.substr(0, 200) + " has no value");
-    overrides.insert_or_assign(key, *value);
+    // A copy of another topic's configs, such as a restore under a new name, does not bring that topic's owner.
+    if (key != owner_key || is_owner_of(*value, wanted.name))
+      overrides.insert_or_assign(key, *value);
   }
   if (auto valid = validate_topic_options(overrides, with_hint); !valid)
     return fail(std::move(valid));

@@ -1,0 +1,173 @@
+#include "actors/operations/actor/owned_topics.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
+#include "actors/worker/any_thread/topic_references.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+
+namespace troupe::operations {
+
+namespace {
+
+/// False for a user who may not describe the configs.
+result<bool> has_recorded_owner(admin_client& admin, const std::string& topic) {
+  const auto configs = admin.describe_configs({.name = topic});
+  if (!configs && configs.error() == errc::permission_denied)
+    return false;
+  return configs.map([](const std::vector<admin_client::config_entry>& all) {
+    const auto owner = std::ranges::find(all, metadata::owner_key, &admin_client::config_entry::name);
+    return owner != all.end() && !owner->value.value_or("").empty();
+  });
+}
+
+/// Error: invalid_config if the cluster cannot record owners.
+result<void> store_owner(admin_client& admin, const std::string& actor, metadata::topic_role role, bool validate_only) {
+  const admin_client::config_changes change{{std::string{metadata::owner_key}, metadata::owner_value(actor, role)}};
+  return admin.alter_configs({.name = metadata::owned_topic(actor, role)}, change, validate_only)
+      .and_then(&admin_client::outcome::to_result);
+}
+
+result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::actor_definition& actor,
+                                         const worker::role_topic& topic) {
+  using kind = topic_standing::kind;
+  if (actor.is_queue() || metadata::names_topic(actor, topic.name))
+    return kind::foreign;
+  auto is_recorded = has_recorded_owner(admin, topic.name);
+  if (!is_recorded || *is_recorded)
+    return is_recorded.map([](bool) { return kind::owned; });
+  auto commits = fetch_group_commits(admin, actor.name, false);
+  if (!commits)
+    return fail(std::move(commits));
+  if (worker::commits_refer_to(*commits, topic))
+    return kind::owned;
+  auto ends = admin.list_offsets(topic.name, admin_client::latest);
+  if (!ends)
+    return fail(std::move(ends));
+  if (std::ranges::all_of(*ends, [](const auto& end) { return end.second == offset{0}; })) {
+    // An actor whose changelog was deleted takes the new one, but commits nothing until it is reset.
+    const auto replaces_changelog =
+        topic.role == metadata::topic_role::changelog && worker::has_lost_changelog(topic.id, *commits);
+    return replaces_changelog ? kind::owned : kind::unwritten;
+  }
+  const auto is_placed = !actor.type.empty();
+  if (!is_placed || topic.role == metadata::topic_role::replay)
+    return kind::foreign;
+  return application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners)
+      .map([](bool records_owners) { return records_owners ? kind::foreign : kind::unverified; });
+}
+
+/// The end of each mark is 0, so an instance accepts the topic as it is.
+result<void> refer_to_topic(admin_client& admin, const topic_adoption& plan) {
+  auto commits = fetch_group_commits(admin, plan.actor, true);
+  auto starts = commits.and_then([&](const auto&) { return admin.list_offsets(plan.topic, admin_client::earliest); });
+  if (!starts)
+    return fail(std::move(starts));
+  if (plan.role != metadata::topic_role::changelog) {
+    std::erase_if(*commits, [&](const auto& one) { return one.first.topic != plan.topic.name; });
+    for (const auto& [partition, start] : *starts)
+      commits->try_emplace({plan.topic.name, partition}, client::group_offset{start});
+  }
+  for (auto& [input, position] : *commits) {
+    // Only the first word is replaced. The others belong to the instances and to `troupe actor replay`.
+    const auto words = position.metadata.substr(std::min(position.metadata.find(' '), position.metadata.size()));
+    position.metadata = worker::changelog_mark(plan.topic.id, offset{0}) + words;
+  }
+  return store_group_commits(admin, plan.actor, *commits);
+}
+
+/// Without a recorded owner, the commits are all that can refer to the topic.
+result<void> check_commits_for_adoption(admin_client& admin, topic_adoption& plan) {
+  auto commits = fetch_group_commits(admin, plan.actor, false);
+  if (!commits)
+    return fail(std::move(commits));
+  if (commits->empty())
+    return fail(errc::not_found, "this cluster cannot record the owner of a topic, and group '" + plan.actor
+                                     + "' has no offsets that could refer to it: first choose where the actor "
+                                       "continues with `troupe group reset-offsets "
+                                     + plan.actor + " -t INPUT --to WHERE`");
+  plan.uses_commits = true;
+  plan.is_owned = worker::commits_refer_to(*commits, {plan.role, plan.topic.name, plan.topic.id});
+  return {};
+}
+
+} // namespace
+
+result<topic_standing> standing_of(admin_client& admin, const metadata::actor_definition& actor,
+                                   metadata::topic_role role) {
+  auto topic = application_support::topic_if_any(admin, metadata::owned_topic(actor.name, role));
+  if (!topic && topic.error() == errc::permission_denied && role != metadata::topic_role::changelog)
+    return topic_standing{}; // the ACLs also hide a missing topic, and most actors have none in these roles
+  if (!topic || !*topic)
+    return topic.map([](const auto&) { return topic_standing{}; });
+  return judge_topic(admin, actor, {role, (*topic)->name, (*topic)->id}).map([&](topic_standing::kind is) {
+    return topic_standing{is, *topic};
+  });
+}
+
+result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
+                                admin_client::new_topic settings) {
+  const std::string key{metadata::owner_key};
+  settings.name = metadata::owned_topic(actor, role);
+  settings.configs[key] = metadata::owner_value(actor, role);
+  auto created = admin.create_topic(settings);
+  if (!created && created.error() == errc::invalid_config) {
+    settings.configs.erase(key);
+    created = admin.create_topic(settings);
+  }
+  if (!created)
+    return fail(std::move(created));
+  return {};
+}
+
+result<void> ensure_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
+                                admin_client::new_topic settings) {
+  const auto name = metadata::owned_topic(actor, role);
+  auto standing =
+      standing_of(admin, admin_requests::find_actor(admin, actor).value_or(metadata::actor_definition{actor}), role);
+  if (!standing)
+    return fail(std::move(standing));
+  if (standing->is == topic_standing::kind::foreign)
+    return tl::unexpected<error>(metadata::unowned_topic_error(actor, role));
+  result<void> done;
+  if (standing->is == topic_standing::kind::missing)
+    done = create_owned_topic(admin, actor, role, std::move(settings));
+  if (!done && done.error() != errc::topic_already_exists)
+    return fail(done.error().code, "cannot create topic '" + name + "': " + done.error().detail);
+  if (standing->is == topic_standing::kind::unwritten)
+    if (done = store_owner(admin, actor, role, false); !done && done.error() != errc::invalid_config)
+      return fail(done.error().code, "cannot adopt topic '" + name + "': " + done.error().detail);
+  return admin.await_topic(name).map([](const auto&) {});
+}
+
+result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::string& actor, const std::string& topic) {
+  const auto role =
+      std::ranges::find_if(metadata::topic_roles, [&](auto one) { return metadata::owned_topic(actor, one) == topic; });
+  if (role == metadata::topic_roles.end())
+    return fail(errc::invalid_argument, "actor '" + actor + "' can own only the topics " + actor + "-changelog, "
+                                            + actor + "-repartition and " + actor + "-replay");
+  if (const auto defined = admin_requests::find_actor(admin, actor); defined && metadata::names_topic(*defined, topic))
+    return fail(errc::in_use, "the definition of actor '" + actor + "' names topic '" + topic
+                                  + "', so the actor cannot own it: change the definition first");
+  auto found = admin.describe_topic(topic);
+  auto is_recorded = found.and_then([&](const auto&) { return has_recorded_owner(admin, topic); });
+  if (!is_recorded)
+    return fail(std::move(is_recorded));
+  topic_adoption plan{actor, *role, std::move(*found), *is_recorded};
+  auto allowed = plan.is_owned ? result<void>{} : store_owner(admin, actor, *role, true);
+  if (!allowed && allowed.error() == errc::invalid_config)
+    allowed = check_commits_for_adoption(admin, plan);
+  else if (!allowed && allowed.error() == errc::permission_denied)
+    allowed.error().detail =
+        "permission denied: this needs AlterConfigs, Read, Write and Delete on topic '" + topic + "'";
+  return allowed.map([&] { return plan; });
+}
+
+result<void> adopt_topic(admin_client& admin, const topic_adoption& plan) {
+  if (plan.is_owned)
+    return {};
+  if (!plan.uses_commits)
+    return store_owner(admin, plan.actor, plan.role, false);
+  return admin_requests::while_stopped(admin, plan.actor, [&] { return refer_to_topic(admin, plan); });
+}
+
+} // namespace troupe::operations

@@ -1,0 +1,73 @@
+#define CAF_SUITE topic_owner
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/metadata/topic_owner.hpp"
+#include "tests/unit/runtime/metadata/helpers.hpp"
+
+using namespace troupe;
+using namespace troupe::metadata;
+
+namespace {
+
+struct owner_fixture : controller_fixture {
+  owner_fixture() {
+    commit({cluster_record{"here"}});
+    add_broker(1);
+  }
+
+  error change(const std::string& name, std::vector<config_change> changes, bool replaces = false) {
+    altered_resource wanted{resource_kind::topic, name, std::move(changes)};
+    wanted.replace = replaces;
+    return run<alter_configs_reply>(alter_configs{{wanted}}).resources.front().what;
+  }
+  error set_owner(const std::string& name, const std::string& value) {
+    return change(name, {{"actor.owner", config_operation::set, value}});
+  }
+  bool has_owner(std::string_view name) const { return is_owned(*image().find_topic(name)); }
+};
+
+} // namespace
+
+CAF_TEST(a topic can have only the owner that its name allows) {
+  CAF_CHECK_EQUAL(owned_topic("eu-orders", topic_role::changelog), changelog_topic("eu-orders"));
+  CAF_CHECK_EQUAL(owned_topic("a", topic_role::repartition), repartition_topic("a"));
+  CAF_CHECK(is_owner_of("eu-orders/replay", "eu-orders-replay"));
+  for (const auto* value : {"", "eu/replay", "eu-orders/changelog", "eu-orders", "eu-orders/replay/"})
+    CAF_CHECK(!is_owner_of(value, "eu-orders-replay"));
+  CAF_CHECK(!is_owner_of("/replay", "-replay"));
+  CAF_CHECK(!is_owner_of("a/b", "a-b"));
+}
+
+CAF_TEST(an owner needs the level that records it) {
+  const config_overrides owned{{"actor.owner", "a/changelog"}};
+  CAF_CHECK(!check_config_level(owned, metadata_level::copied_restores));
+  CAF_CHECK(check_config_level(owned, metadata_level::recorded_owners));
+}
+
+CAF_TEST_FIXTURE_SCOPE(topic_owner_tests, owner_fixture)
+
+CAF_TEST(no change of configs drops the owner) {
+  spread("a-changelog", {1}, {{"actor.owner", "a/changelog"}, {"segment.ms", "60000"}});
+  CAF_CHECK(change("a-changelog", {}, true) == errc::none);
+  CAF_CHECK(!image().find_topic("a-changelog")->configs.contains("segment.ms"));
+  CAF_CHECK(change("a-changelog", {{"actor.owner", config_operation::remove, {}}}) == errc::invalid_config);
+  CAF_CHECK(set_owner("a-changelog", "") == errc::none);
+  CAF_CHECK(set_owner("a-changelog", "b/changelog") == errc::invalid_config);
+  CAF_CHECK_EQUAL(image().find_topic("a-changelog")->configs.at("actor.owner"), "a/changelog");
+}
+
+CAF_TEST(a copy of the configs under another name has no owner) {
+  spread("copy", {1}, {{"actor.owner", "a/changelog"}});
+  CAF_CHECK(!has_owner("copy"));
+  CAF_CHECK(set_owner("copy", "a/changelog") == errc::invalid_config);
+}
+
+CAF_TEST(an existing topic gets an owner only by naming one) {
+  spread("a-changelog", {1});
+  CAF_CHECK(set_owner("a-changelog", "") == errc::none);
+  CAF_CHECK(!has_owner("a-changelog"));
+  CAF_CHECK(set_owner("a-changelog", "a/changelog") == errc::none);
+  CAF_CHECK(has_owner("a-changelog"));
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
