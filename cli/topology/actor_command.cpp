@@ -4,6 +4,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -172,9 +173,10 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
   const auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
   status["problems"] = problems;
+  const auto runs_script = operations::known_traits(*actor, *workers).value_or(handler_traits{}).runs_script;
   text_table configs;
   for (auto& [key, value] : masked_configs(*actor))
-    if (!topology::is_script_text(key) || actor->type != "lua")
+    if (!topology::is_script_text(key) || !runs_script)
       configs.row({key, value});
     else
       for (std::string label = key; const auto line : strings::split(value, '\n'))

@@ -5,7 +5,9 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "cli/topology/own_types.hpp"
 #include "config/node/broker_settings.hpp"
+#include "config/node/listener.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 
 #include <algorithm>
@@ -24,6 +26,28 @@ topology::config_map startup_settings(const config::node_options& node) {
   if (std::ranges::any_of(node.listeners, [](auto& listener) { return listener.port == 0; }))
     std::erase_if(settings, [](auto& entry) { return entry.first.ends_with("listeners"); });
   return settings;
+}
+
+/// Empty if the node learns one of them only when it binds its listener.
+std::vector<topology::broker_address> advertised_addresses(const config::node_options& node) {
+  std::vector<topology::broker_address> addresses;
+  for (const auto& listener : node.listeners) {
+    const auto& host = listener.advertised_host.empty() ? listener.host : listener.advertised_host;
+    const auto port = listener.advertised_port == 0 ? listener.port : listener.advertised_port;
+    if (host.empty() || config::is_unspecified(host) || port == 0)
+      return {};
+    addresses.push_back({host, port});
+  }
+  return addresses;
+}
+
+/// As `id`, or as the number at the end of its name.
+bool has_stated_id(const config::topology& file, const config::node_options& node) {
+  const auto given = file.sources.find(node.name);
+  if (given == file.sources.end())
+    return true;
+  return given->second.contains("node_id")
+         || (given->second.contains("name") && node.name.ends_with(std::to_string(node.node_id)));
 }
 
 struct cluster_state_reader {
@@ -91,6 +115,7 @@ struct cluster_state_reader {
       return fail(std::move(described));
     for (auto& broker : described->brokers) {
       state.brokers[broker.id] = {broker.rack.value_or(""), !broker.is_fenced};
+      state.brokers[broker.id].addresses = {{broker.host, broker.port}};
       if (broker.is_fenced)
         continue;
       state.brokers[broker.id].is_cordoned = admin_requests::is_cordoned(admin, broker.id);
@@ -187,6 +212,7 @@ struct cluster_state_reader {
 
   result<void> read_workers() {
     return admin_requests::list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
+      state.programs = reports;
       for (auto& one : reports)
         state.workers[one.node] = {one.name,
                                    {one.types.begin(), one.types.end()},
@@ -206,16 +232,24 @@ topology::desired_state desired_state_of(const config::topology& file) {
         topic.partitions, topic.replication_factor, {topic.options.begin(), topic.options.end()}};
   for (auto& actor : file.actors) {
     desired.actors[actor.definition.name] = actor.definition;
+    if (const auto traits = declared_traits(file, actor.definition))
+      desired.traits[actor.definition.name] = *traits;
     if (!actor.renamed_from.empty())
       desired.former_names[actor.definition.name] = actor.renamed_from;
   }
   if (file.declares_nodes)
     for (auto& node : file.nodes)
-      desired.nodes[node.node_id] = {node.name, node.is_broker(), node.is_controller(), startup_settings(node),
-                                     node.joins()};
+      desired.nodes[node.node_id] = {.name = node.name,
+                                     .is_broker = node.is_broker(),
+                                     .is_controller = node.is_controller(),
+                                     .settings = startup_settings(node),
+                                     .joins = node.joins(),
+                                     .has_stated_id = has_stated_id(file, node),
+                                     .addresses = advertised_addresses(node),
+                                     .rack = node.rack,
+                                     .data_directory = node.data_directory};
   for (const auto& [name, link] : file.links)
     desired.linked_topics.emplace_back(link.topics, link.excluded_topics);
-  desired.builtin_actors = file.builtin_actors;
   desired.option_levels = file.option_levels;
   desired.has_all_nodes = file.declares_all_nodes;
   return desired;

@@ -7,6 +7,7 @@
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
 #include "runtime/topology/line_diff.hpp"
+#include "runtime/topology/node_ids.hpp"
 #include "runtime/topology/node_plan.hpp"
 #include "runtime/worker/placement/report.hpp"
 
@@ -33,7 +34,7 @@ config_changes difference(const config_map& from, const config_map& to) {
 }
 
 /// `before` is empty for a new actor.
-std::vector<std::string> actor_details(const config_map& before, const config_changes& changes, bool is_builtin) {
+std::vector<std::string> actor_details(const config_map& before, const config_changes& changes, bool runs_script) {
   std::vector<std::string> details;
   for (const auto& [key, value] : changes) {
     const std::string by_default{metadata::find_actor_option(key)->default_value};
@@ -41,7 +42,7 @@ std::vector<std::string> actor_details(const config_map& before, const config_ch
     const auto to = metadata::masked_value(key, value.value_or(by_default));
     if (from == to && metadata::is_masked(key, to)) {
       details.push_back(key + ": a hidden value changes");
-    } else if (is_builtin && is_script_text(key)) {
+    } else if (runs_script && is_script_text(key)) {
       details.push_back(key + ':');
       for (const auto& line : line_diff(from, to))
         details.push_back("  " + line);
@@ -94,7 +95,7 @@ public:
       if (former)
         rename(*former, name);
       check_topics(wanted);
-      if (auto older = check_older_hosts(wanted, desired_, actual_); older && desired_.builtin_actors.contains(name))
+      if (auto older = check_older_hosts(wanted, desired_, actual_))
         plan_.problems.push_back(std::move(*older));
       // While a cluster starts, the node with the type may not be up yet.
       if (scope_ == plan_scope::everything)
@@ -137,7 +138,7 @@ private:
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
       if (has_state_by_partition(actor, name, [this](const auto& log) { return actual_.topics.contains(log); })
-          && !(rescales(actor) && is_declared(reader))) {
+          && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader))) {
         what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
         what.discards_data = true;
       }
@@ -165,10 +166,17 @@ private:
   }
 
   /// Whether the plan takes its state along to new instances.
-  bool rescales(const metadata::actor_definition& actor) const {
-    return scope_ == plan_scope::everything && !actor.inputs.empty() && !is_stateless_script(actor)
+  bool rescales(const metadata::actor_definition& actor, const handler_traits& traits) const {
+    return scope_ == plan_scope::everything && !actor.inputs.empty() && !traits.is_stateless
            && std::ranges::any_of(actual_.workers,
                                   [&](const auto& host) { return host.second.keyed_types.contains(actor.type); });
+  }
+
+  /// Of a declared actor.
+  bool rescales(const metadata::actor_definition& actor) const { return rescales(actor, declared_traits(actor)); }
+
+  handler_traits declared_traits(const metadata::actor_definition& actor) const {
+    return traits_of(desired_.traits, actor.name);
   }
 
   bool is_declared(const std::string& actor) const {
@@ -243,7 +251,7 @@ private:
         types.insert(host.types.begin(), host.types.end());
     if (types.contains(actor.type))
       return;
-    const auto is_script = actor.type == "lua" && desired_.builtin_actors.contains(actor.name);
+    const auto is_script = declared_traits(actor).runs_script;
     const std::string needed = is_script ? "allow_scripts = true" : "the type " + actor.type;
     if (is_placed)
       return plan_.changes.push_back(
@@ -310,7 +318,7 @@ private:
       for (const auto& topic : topics_in_cycle(actor, desired_.actors))
         what.details.push_back("warning: its own outputs can reach " + topic
                                + ", so wait_for_upstream does not wait for the actors on that cycle");
-    } else if (actor.type != "aggregate" && (rescales(actor) || keeps_state || !actor.tables.empty())
+    } else if (!declared_traits(actor).closes_in_rounds && (rescales(actor) || keeps_state || !actor.tables.empty())
                && has_inputs_of_unequal_depth(actor, desired_.actors)) {
       what.details.emplace_back(
           "note: its inputs or tables pass through different actors, so a record can overtake an earlier one; "
@@ -331,7 +339,8 @@ private:
       wanted.restart_epoch = existing->restart_epoch;
     }
     auto changes = difference(before, to_configs(wanted));
-    what.details = actor_details(before, changes, desired_.builtin_actors.contains(wanted.name));
+    const auto traits = declared_traits(wanted);
+    what.details = actor_details(before, changes, traits.runs_script);
     const auto& owner = existing ? *existing : wanted;
     if (!changes.empty() && !wanted.is_queue() && has_state(owner)) {
       auto changelog = metadata::changelog_topic(owner.name);
@@ -353,8 +362,8 @@ private:
           "calls and forwarded records, or misreads them; first stop its input, run `troupe actor wait "
           + owner.name
           + "`, close its windows, and let its timers and delays end, which that command does not wait for");
-    if (existing && has_state(owner) && desired_.builtin_actors.contains(wanted.name))
-      note_unfit_state(*existing, wanted, what);
+    if (existing && has_state(owner) && desired_.traits.contains(wanted.name))
+      note_unfit_state({*existing, traits_of(actual_.traits, existing->name)}, {wanted, traits}, what);
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
@@ -370,11 +379,9 @@ private:
                                "outputs; renamed_from keeps them");
       what.discards_data = true;
     }
-    // These have key_of(), which implies exactly-once.
-    const auto repartitions =
-        desired_.builtin_actors.contains(wanted.name) && (wanted.type == "aggregate" || wanted.type == "http");
+    // key_of() implies exactly-once.
     if (const auto* told = told_entity(wanted);
-        told && !repartitions && wanted.guarantee == metadata::actor_guarantee::at_least_once)
+        told && !traits.repartitions && wanted.guarantee == metadata::actor_guarantee::at_least_once)
       what.details.push_back("warning: what it tells " + *told
                              + " can repeat after a failure, unless its guarantee is exactly-once");
     if (!changes.empty())
@@ -434,6 +441,10 @@ std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor
 
 plan make_plan(const desired_state& desired, const cluster_state& actual, plan_scope scope, bool prune) {
   plan made;
+  if (scope >= plan_scope::placement)
+    made.problems = check_node_ids(desired, actual);
+  if (!made.problems.empty()) // every other difference would be about the wrong brokers
+    return made;
   auto undeclared = undeclared_topics(desired, actual);
   if (scope != plan_scope::placement) {
     resource_planner resources{desired, actual, scope, made};

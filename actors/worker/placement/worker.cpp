@@ -51,6 +51,7 @@ public:
       report_.has_tasks |= !code.tasks().empty();
     }
     report_.own_types = settings_.own_types;
+    report_.traits = traits_to_report(settings_);
     report_.level = static_cast<std::int16_t>(metadata::metadata_level::latest);
   }
 
@@ -137,7 +138,7 @@ private:
       }
       if (!definition->inputs.empty())
         inputs[actor] = definition->inputs.front();
-      graph->add(graph_actor_of(*definition));
+      graph->add(graph_actor_of(*definition, types_->traits_of(*definition)));
       if (definition->paused)
         paused_.insert(actor);
       if (types_->resolves_here(*definition))
@@ -290,6 +291,7 @@ private:
     now.keyed_types = report_.keyed_types;
     now.own_types = report_.own_types;
     now.level = report_.level;
+    now.traits = report_.traits;
     now.messages = report_.messages;
     now.has_tasks = report_.has_tasks;
     now.crashed = trials_->crashed();
