@@ -194,9 +194,9 @@ result<recovery_plan> read_recovery_plan(storage::file_system& fs, const std::st
 } // namespace
 
 result<metadata::image_ptr> read_stored_metadata(storage::file_system& fs, const std::string& directory, node_id node) {
-  const auto locked = lock_directory(fs, directory, node);
+  auto locked = lock_directory(fs, directory, node);
   if (!locked)
-    return fail(locked.error());
+    return fail(std::move(locked));
   return storage::durable_log::read(fs, log_directory(directory))
       .and_then([](const storage::durable_log::opened& stored) { return replay_log(stored); })
       .map([](const replayed_log& log) { return log.image; });
