@@ -7,6 +7,7 @@
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/create_partitions.hpp"
@@ -181,6 +182,18 @@ auto declaration_denial(auto& call, std::string_view entry, op operation) {
   return call.denial(entry.starts_with("quota ") ? op::alter_configs : op::alter, on::cluster);
 }
 
+/// The owner reads, writes and deletes the topic's records, so only a client that may do the same can hand it over.
+bool may_set_owner(auto& call, const auto& resource) {
+  const auto* topic = call.client.image().find_topic(resource.resource_name);
+  const auto names_owner = std::ranges::any_of(resource.configs, [](const auto& config) {
+    return config.name == metadata::owner_key && !config.value.value_or("").empty();
+  });
+  if (!names_owner || (topic && metadata::is_owned(*topic)))
+    return true;
+  return std::ranges::all_of(std::array{op::read, op::write, op::remove},
+                             [&](op needed) { return call.client.check(needed, on::topic, resource.resource_name); });
+}
+
 // An actor's definition names the principal that it runs as, so changing one is as powerful as creating ACLs.
 void screen_configs(auto& call, auto results, op operation) {
   call.screen(call.request.resources, results, [&](const auto& resource, auto& outcome) {
@@ -191,6 +204,9 @@ void screen_configs(auto& call, auto results, op operation) {
       if constexpr (requires { resource.configs; })
         if (takes_ownership(call.client.image(), resource) && !call.client.check(op::alter, on::cluster))
           return denial_code(on::cluster);
+      if constexpr (requires { resource.configs; })
+        if (!may_set_owner(call, resource))
+          return denial_code(on::topic);
       return call.denial(operation, on::topic, resource.resource_name);
     case metadata::resource_kind::group:
       if constexpr (requires { resource.configs; }) // brokers write dead letters on this client's authority
