@@ -67,8 +67,8 @@ def it_deletes_the_state_only_if_told_and_unused():
 
 
 @cases.case
-def it_refuses_to_delete_the_records_of_a_users_topic_with_the_name_of_its_state():
-    """`plain` keeps no state, and `stuck` never starts, because its changelog would not be compacted."""
+def it_spares_a_users_topic_with_the_name_of_its_state():
+    """`plain` keeps no state, and `stuck` never starts, because its changelog is a user's."""
     with started() as broker:
         for topic in ("plain-changelog", "plain-repartition", "stuck-changelog"):
             broker.create_topic(topic, 2)
@@ -79,11 +79,11 @@ def it_refuses_to_delete_the_records_of_a_users_topic_with_the_name_of_its_state
             ' {name = "idle", type = "aggregate", inputs = ["empty"]}]\ntopic = [{name = "empty"}]'
         )
         broker.run("apply", broker.folder / "more.toml")
+        for actor in ("stuck", "plain"):
+            deleted = broker.run("actor", "delete", actor, "--delete-state", "--yes")
+            check_contains(deleted.err, f"topic '{actor}-changelog' is left alone")
         for topic in ("stuck-changelog", "plain-changelog", "plain-repartition"):
-            refused = broker.refused("actor", "delete", topic.split("-")[0], "--delete-state", "--yes")
-            check_contains(refused, f"topic '{topic}' may not be the state")
             check_equal(broker.values(topic), ["mine"], "the user's records")
-            broker.run("topic", "delete", topic, "--yes")
         expect(lambda: "idle-changelog" in names(broker, "topic", "topic"), True, "the changelog of the idle actor")
         deleted = broker.command("actor", "delete", "idle", "--delete-state", "--yes")[0]
         check_contains(deleted["topics"], "idle-changelog")
@@ -91,7 +91,7 @@ def it_refuses_to_delete_the_records_of_a_users_topic_with_the_name_of_its_state
 
 @cases.case
 def a_reset_leaves_a_users_topic_alone():
-    """The records for `plain` look like state, but its type keeps none. `stuck` could not restore its records."""
+    """The records for `plain` look like state, but its type keeps none. `stuck` does not start."""
     records = {"plain": "eu/ada:mine", "stuck": "ada:mine"}
     with started() as broker:
         for actor, record in records.items():

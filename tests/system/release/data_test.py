@@ -8,6 +8,7 @@ import released
 import stored_features
 import stored_groups
 import stored_letters
+import stored_owners
 import stored_pipeline
 import stored_restores
 import stored_scripts
@@ -103,7 +104,7 @@ def opens_whole(name, release):
         first, *others = released.nodes_of(broker)
         written = check_whole(broker, name, release)
         check_migration(broker, release)
-        first.command("cluster", "upgrade")
+        stored_owners.finalize_and_check_adoption(first)
         expect(lambda: released.stored_level(first), released.NEWEST_LEVEL, "metadata.version after finalizing")
         check_equal(first.stop(), 0, "exit code")
         if others:  # their replicas take over

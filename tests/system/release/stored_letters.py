@@ -16,6 +16,7 @@ import pathlib
 import node
 import process
 import released
+import stored_owners
 from report import check_equal, expect
 from stored_pipeline import committed
 
@@ -138,7 +139,7 @@ def check_restored(release):
     with secured_node(released.unpack(FIXTURE, release)) as broker:
         released.check_level(broker, release)
         check_actor(broker)
-        broker.command("cluster", "upgrade")
+        stored_owners.finalize_and_check_adoption(broker)
         broker.kill()
         check_queues(broker.start())
         call(broker, NEXT_SECRET)

@@ -7,6 +7,7 @@ import pathlib
 import node
 import process
 import released
+import stored_owners
 from report import check_equal, expect
 from stored_work import CARDS, fifty_years_ahead, payment_service
 
@@ -110,7 +111,9 @@ def check_restored(release):
         append_lines(broker, 1)
         write_requests(broker, 20, 20)
         check_equal(broker.run(*WORKER, "-n", 1).out, "0\n", "the first unfinished job")
-        broker.command("cluster", "upgrade")
+        broker.run("actor", "pause", "sums")
+        stored_owners.finalize_and_check_adoption(broker)
+        broker.run("actor", "resume", "sums")
         broker.kill()
         append_lines(broker.start(), 2)
         check_equal(sorted(broker.run(*WORKER, "-n", 2).out.split()), ["2", "4"], "the other unfinished jobs")

@@ -7,6 +7,7 @@ import pathlib
 import node
 import process
 import released
+import stored_owners
 import stored_state
 from report import check, check_equal, expect
 from stored_pipeline import committed
@@ -78,7 +79,7 @@ def check_restored(release):
         broker.run("plan", broker.folder / "app.toml", "--check")
         expect(lambda: committed(broker, "reminders"), [f"{user} has 100" for user in USERS], "the timers")
         expect(lambda: committed(broker, "mail"), [f"to {user}" for user in USERS], "the delayed records")
-        broker.command("cluster", "upgrade")
+        stored_owners.finalize_and_check_adoption(broker)
         broker.kill()
         waited = broker.start().run(*WORKER, "-n", 2, deadline_s=180)  # their back-off starts again
         check_equal(sorted(waited.out.split()), ["1", "3"], "the jobs that waited")

@@ -7,6 +7,7 @@ import pathlib
 import node
 import process
 import released
+import stored_owners
 from report import check_equal, expect
 from stored_pipeline import committed
 from web_client import Web
@@ -91,7 +92,7 @@ def check_restored(release):
             check_equal(sorted(stream.values(3)), ["ada has 2.50", "bob has 2.50", "eve has 7.00"], "the missed events")
             pay(broker, 50)
             check_equal(sorted(stream.values(2)), ["ada has 3.00", "bob has 3.00"], "the next events")
-        broker.command("cluster", "upgrade")
+        stored_owners.finalize_and_check_adoption(broker)
         broker.kill()
         pay(broker.start(), 1)
         check_equal(

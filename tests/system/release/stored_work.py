@@ -11,6 +11,7 @@ import threading
 import node
 import process
 import released
+import stored_owners
 import stored_state
 from commands import run, troupe
 from report import check_equal, expect
@@ -122,7 +123,7 @@ def check_restored(release):
         write_in_turn(broker, expected["producers"], range(6))
         paid = sorted(f"paid: {key}" for key in expected["keys"].values())
         expect(lambda: sorted(broker.values("outcomes", "--isolation", "read_committed")), paid, "results of the calls")
-        broker.command("cluster", "upgrade")
+        stored_owners.finalize_and_check_adoption(broker)
         for last in (6, 7):  # in today's formats too
             broker.kill()
             write_in_turn(broker.start(), expected["producers"], range(last - 5, last + 1))

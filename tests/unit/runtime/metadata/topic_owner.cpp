@@ -11,7 +11,8 @@ namespace {
 
 struct owner_fixture : controller_fixture {
   owner_fixture() {
-    commit({cluster_record{"here"}});
+    commit({cluster_record{"here"}, feature_level_record{std::string{metadata_version_feature},
+                                                         static_cast<std::int16_t>(metadata_level::recorded_owners)}});
     add_broker(1);
   }
 
