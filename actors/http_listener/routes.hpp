@@ -5,6 +5,7 @@
 
 #include "actors/admin/access_control.hpp"
 #include "actors/http/site.hpp"
+#include "actors/http_listener/recent_writes.hpp"
 #include "actors/http_listener/stream_hub.hpp"
 #include "actors/http_listener/stream_sources.hpp"
 #include "actors/http_listener/waiting_requests.hpp"
@@ -30,6 +31,7 @@ struct route_context {
   std::shared_ptr<waiting_requests> waiting;
   stream_sources sources;
   std::shared_ptr<stream_hub> streams;
+  recent_writes writes{};
 };
 
 /// What a request holds until its response has been sent, even if its client has gone.

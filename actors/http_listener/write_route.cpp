@@ -5,6 +5,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/base/file_format.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/security/crypto.hpp"
 #include "runtime/worker/asks/requests.hpp"
 
 #include <troupe/messages.hpp>
@@ -22,21 +23,42 @@ constexpr std::size_t expanded_request_max_bytes = 64 * limits::mib;
 
 class topic_write : public std::enable_shared_from_this<topic_write> {
 public:
-  topic_write(route_context& context, route_call call, std::vector<client::new_record> records)
-      : context_(context), call_(std::move(call)), records_(std::move(records)), written_(records_.size()) {}
+  topic_write(route_context& context, route_call call, std::vector<client::new_record> records,
+              std::shared_ptr<write_progress> progress)
+      : context_(context), call_(std::move(call)), records_(std::move(records)), progress_(std::move(progress)) {}
 
-  void send() {
-    unreported_ = records_.size();
-    if (unreported_ == 0)
-      return respond();
-    context_.writer.write(call_.held->clients->producer(), call_.name(), records_,
-                          std::bind_front(&topic_write::on_delivery, shared_from_this()));
+  /// Writes the records that no earlier attempt has written.
+  void start() {
+    if (std::exchange(progress_->is_in_flight, true))
+      return progress_->waiting.push_back([self = shared_from_this()] { self->start(); });
+    for (std::size_t index = 0; index < records_.size(); ++index)
+      if (!progress_->written[index])
+        missing_.push_back(index);
+    send();
   }
 
 private:
+  void send() {
+    unreported_ = missing_.size();
+    if (unreported_ == 0)
+      return finish();
+    std::vector<client::new_record> records;
+    for (const auto index : missing_)
+      records.push_back(records_[index]);
+    context_.writer.write(call_.held->clients->producer(), call_.name(), std::move(records),
+                          std::bind_front(&topic_write::on_delivery, shared_from_this()));
+  }
+
+  void finish() {
+    respond();
+    progress_->is_in_flight = false;
+    for (auto& repeat : std::exchange(progress_->waiting, {}))
+      supervision::run_after(context_.self, {}, std::move(repeat));
+  }
+
   void on_delivery(const client::delivery& delivery, const result<void>& outcome) {
     for (std::uint32_t i = 0; outcome && i < delivery.count; ++i)
-      written_[delivery.first_id + i] = {delivery.partition, delivery.base_offset + i};
+      progress_->written[missing_[delivery.first_id + i]] = {delivery.partition, delivery.base_offset + i};
     collateral_ += delivery.is_collateral ? delivery.count : 0;
     if (!outcome) {
       const auto status = delivery.may_be_written  ? 504
@@ -47,8 +69,8 @@ private:
     }
     if ((unreported_ -= delivery.count) > 0)
       return;
-    if (std::exchange(collateral_, 0) < records_.size())
-      return respond();
+    if (std::exchange(collateral_, 0) < missing_.size())
+      return finish();
     status_ = 200; // the broker has only rejected another request's record in the same batch
     supervision::run_after(context_.self, {}, [self = shared_from_this()] { self->send(); });
   }
@@ -63,7 +85,7 @@ private:
         count > 0 && call_.parameter("key_field"))
       body["without_key"] = count;
     auto& offsets = body["offsets"] = nlohmann::json::array();
-    for (const auto& one : written_)
+    for (const auto& one : progress_->written)
       offsets.push_back(one ? nlohmann::json{{"partition", one->first.value()}, {"offset", one->second.value()}}
                             : nlohmann::json());
     call_.respond(admin::json_response(body, status_));
@@ -72,7 +94,8 @@ private:
   route_context& context_;
   route_call call_;
   std::vector<client::new_record> records_;
-  std::vector<std::optional<std::pair<partition_id, offset>>> written_;
+  std::shared_ptr<write_progress> progress_;
+  std::vector<std::size_t> missing_; ///< the indexes of the records that this attempt writes
   std::size_t unreported_ = 0;
   std::size_t collateral_ = 0;
   unsigned status_ = 200;
@@ -163,10 +186,33 @@ std::vector<client::new_record> records_of(const route_call& call, const record_
   return records;
 }
 
+/// The same for a repeat: the user, the topic, the Idempotency-Key, and all that decides the keys and values.
+std::string repeat_digest(const route_call& call, const metadata::topic& topic, body_format format) {
+  std::string parts;
+  for (const auto& part : {call.client.user.name, topic.id.to_string(), std::to_string(static_cast<int>(format))})
+    worker::append_sized(parts, part);
+  worker::append_sized(parts, call.request.header("idempotency-key"));
+  worker::append_sized(parts, security::digest(security::scram_hash::sha_256, call.request.body));
+  for (const auto& [name, value] : call.request.query) {
+    worker::append_sized(parts, name);
+    worker::append_sized(parts, value);
+  }
+  return security::digest(security::scram_hash::sha_256, parts);
+}
+
+std::shared_ptr<write_progress> progress_of(route_context& context, const route_call& call,
+                                            const metadata::topic& topic, const record_plan& plan) {
+  if (call.request.header("idempotency-key").empty())
+    return std::make_shared<write_progress>(plan.values.size());
+  const auto now_ms = context.self->clock().now().time_since_epoch() / std::chrono::milliseconds{1};
+  return context.writes.find_or_add(repeat_digest(call, topic, plan.format), plan.values.size(), now_ms);
+}
+
 } // namespace
 
 void write_topic(route_context& context, route_call call) {
-  if (!permitted_topic(context, call, metadata::acl_operation::write))
+  const auto* topic = permitted_topic(context, call, metadata::acl_operation::write);
+  if (topic == nullptr)
     return;
   auto plan = plan_of(call);
   if (!plan)
@@ -182,8 +228,9 @@ void write_topic(route_context& context, route_call call) {
   if (context.writer.is_backed_up())
     return call.respond(admin::refusal(503, "too many records are waiting for their partitions; retry later"));
   auto records = records_of(call, *plan);
+  auto progress = progress_of(context, call, *topic, *plan);
   std::string{}.swap(call.request.body);
-  std::make_shared<topic_write>(context, std::move(call), std::move(records))->send();
+  std::make_shared<topic_write>(context, std::move(call), std::move(records), std::move(progress))->start();
 }
 
 } // namespace troupe::http_listener

@@ -20,6 +20,7 @@
 #include "cli/topology/open_calls_command.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_secrets.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/worker/failures/diagnostic.hpp"
@@ -47,8 +48,10 @@ result<std::map<std::int32_t, std::int64_t>> instance_lags(admin_client& admin,
     return fail(std::move(committed));
   std::map<std::int32_t, std::int64_t> lags{{0, 0}};
   auto topics = actor.inputs;
-  if (const auto hidden = metadata::repartition_topic(actor.name); committed->contains(hidden))
-    topics.push_back(hidden);
+  for (const auto role : {metadata::topic_role::repartition, metadata::topic_role::replay})
+    if (const auto hidden = metadata::owned_topic(actor.name, role);
+        committed->contains(hidden) && std::ranges::count(topics, hidden) == 0)
+      topics.push_back(hidden);
   for (auto& topic : topics) {
     auto first = admin.list_offsets(topic, admin_client::earliest);
     auto last = first ? admin.list_offsets(topic, admin_client::latest) : first;

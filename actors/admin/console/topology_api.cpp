@@ -5,6 +5,7 @@
 #include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/actor_traits.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/worker/failures/diagnostic.hpp"
 
@@ -24,8 +25,10 @@ result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::act
     return fail(std::move(committed));
   topology::lag_by_instance lags{{0, 0}};
   auto topics = actor.inputs;
-  if (const auto hidden = metadata::repartition_topic(actor.name); committed->contains(hidden))
-    topics.push_back(hidden);
+  for (const auto role : {metadata::topic_role::repartition, metadata::topic_role::replay})
+    if (const auto hidden = metadata::owned_topic(actor.name, role);
+        committed->contains(hidden) && std::ranges::count(topics, hidden) == 0)
+      topics.push_back(hidden);
   for (const auto& name : topics) {
     const auto* topic = call.image().find_topic(name);
     if (!topic || !call.may_describe(name))

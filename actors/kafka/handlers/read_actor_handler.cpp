@@ -8,8 +8,6 @@
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/placement/report.hpp"
 
-#include <troupe/node_options.hpp>
-
 #include <mutex>
 
 namespace troupe::kafka {
@@ -101,9 +99,9 @@ std::int32_t actor_instances(const metadata::metadata_image& image, const metada
 
 /// Without an authorizer, a program's in-process clients share their keys with the other clients that do not log in.
 std::string idempotency_caller(const operation_context& context) {
-  static const auto native_principal = node_options{}.native_principal;
+  constexpr std::string_view default_native_principal = "User:native";
   const auto& principal = context.environment.principal.name;
-  if (principal == native_principal && !permissions::are_enforced(context))
+  if (principal == default_native_principal && !permissions::are_enforced(context))
     return {};
   return std::string{worker::caller_name(principal)};
 }

@@ -83,6 +83,8 @@ topic_scope topics_of(const placed_settings& actor) {
     all.names->insert(metadata::changelog_topic(definition.name));
   if (actor.node || actor.is_keyed())
     all.names->insert(metadata::repartition_topic(definition.name));
+  if (actor.node && !definition.is_queue() && !definition.inputs.empty())
+    all.names->insert(metadata::owned_topic(definition.name, metadata::topic_role::replay));
   return all;
 }
 

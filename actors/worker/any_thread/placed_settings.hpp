@@ -42,6 +42,8 @@ struct placed_settings {
   std::shared_ptr<troupe::detail::registry_link> schemas{};
   /// An entity that has a repartition topic sends the records of foreign keys through it. Set before instances start.
   bool forwards = false;
+  /// NAME-replay, which is then among definition.inputs, before the repartition topic. Set before instances start.
+  std::string replay_topic{};
   /// Only for recording the owner of a topic, which the actor's principal may not do. Empty in a job.
   std::function<std::shared_ptr<const cluster_access>()> connect_as_node{};
 

@@ -2,6 +2,7 @@
 
 #include "actors/worker/placement/required_configs.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/wire/error_code.hpp"
 
 #include <spdlog/spdlog.h>
@@ -29,6 +30,8 @@ void topic_setup::follow(metadata::image_ptr image) {
 }
 
 void topic_setup::check() {
+  if (!follow_replay_topic())
+    return;
   adopt_repartition_topic();
   if (!claims_.check(image_)) { // first, so that nothing grows or configures a topic that is not the actor's
     has_topics_ = false;
@@ -90,6 +93,29 @@ void topic_setup::create_topic(changelog_shape shape) {
       check();
     });
   });
+}
+
+/// False while the actor must not start, because it is not yet known whether it reads the topic.
+bool topic_setup::follow_replay_topic() {
+  const auto is_readable = replays_.is_readable(*image_);
+  if (!is_readable)
+    return has_shared_settings_;
+  const auto is_read = !actor_.replay_topic.empty();
+  if (*is_readable == is_read)
+    return true;
+  const auto topic = metadata::owned_topic(actor_.definition.name, metadata::topic_role::replay);
+  auto& inputs = actor_.definition.inputs;
+  if (has_shared_settings_) {
+    owner_.fail(
+        {errc::busy, "it restarts to " + std::string{is_read ? "stop reading" : "read"} + " topic '" + topic + "'"});
+  } else if (is_read) {
+    std::erase(inputs, topic);
+    actor_.replay_topic.clear();
+  } else {
+    inputs.insert(actor_.has_repartition_topic() ? inputs.end() - 1 : inputs.end(), topic);
+    actor_.replay_topic = topic;
+  }
+  return true;
 }
 
 std::int32_t topic_setup::homes() const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/worker/placement/replay_input.hpp"
 #include "actors/worker/placement/table_loaders.hpp"
 #include "actors/worker/placement/topic_claims.hpp"
 
@@ -17,7 +18,7 @@ public:
     std::function<bool()> is_finishing;
   };
 
-  /// Until the topics are complete for the first time, it may add the repartition topic to `actor`.
+  /// Until the topics are complete for the first time, it may add the repartition and replay topics to `actor`.
   topic_setup(caf::event_based_actor* self, placed_settings& actor, table_loaders& tables, owner callbacks)
       : self_(self), actor_(actor), tables_(tables), owner_(std::move(callbacks)) {}
 
@@ -39,6 +40,7 @@ public:
 
 private:
   void adopt_repartition_topic();
+  bool follow_replay_topic();
   void create_topic(changelog_shape shape);
   void check_configs();
   void show_obstacle(const error& what);
@@ -48,6 +50,7 @@ private:
   placed_settings& actor_;
   table_loaders& tables_;
   owner owner_;
+  replay_input replays_{self_, actor_, [this] { check(); }};
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   topic_claims claims_{self_, actor_, [this] { check(); }};
   status_entry obstacle_;

@@ -56,6 +56,16 @@ def a_repeat_with_an_idempotency_key_has_no_effect(node):
 
 
 @cases.case
+def a_repeated_write_with_an_idempotency_key_gives_one_record(node):
+    node.create_topic("once")
+    first, repeat = (node.web.ok("/topics/once", "a\nb\n", {**LINES, "Idempotency-Key": "1"}).json for _ in range(2))
+    check_equal(repeat, first, "the offsets of the repeat")
+    node.web.ok("/topics/once", "a\nb\n", {**LINES, "Idempotency-Key": "2"})
+    node.web.ok("/topics/once", "c", {"Idempotency-Key": "1"})
+    check_equal(sorted(node.values("once")), ["a", "a", "b", "b", "c"], "the records")
+
+
+@cases.case
 def mistakes_are_named(node):
     web = node.web
     web.refuses(422, "not a number", "/actors/accounts/eve", "much")

@@ -68,6 +68,21 @@ def logins_and_acls_are_those_of_the_cluster():
 
 
 @cases.case
+def each_user_has_its_own_idempotency_keys():
+    broker, port = secure(ssl_client_auth="requested")
+    with broker:
+        alice = Web(port, (USER, PASSWORD), broker.authority.context())
+        root = Web(port, tls=broker.authority.context(broker.authority.issue("root")))
+        web_client.start_actors(broker, root)
+        asked = [user.ok("/actors/accounts/club", "10", {"Idempotency-Key": "1"}).json for user in (alice, root, alice)]
+        check_equal([reply["cents"] for reply in asked], [10, 20, 10], "the replies")
+        for user in (alice, root, alice):
+            user.ok("/topics/payments?key=club", "5", {"Idempotency-Key": "2"})
+        check_equal(root.ok("/actors/accounts/club", "5", {"Idempotency-Key": "2"}).json, {"cents": 30}, "a repeat")
+        check_equal(root.ok("/actors/accounts/club", "0").json, {"cents": 30}, "the balance")
+
+
+@cases.case
 def an_ask_without_write_is_refused_and_has_no_effect_later():
     broker, port = secure(
         authorizer_enable="true", ssl_client_auth="requested", super_users="User:ANONYMOUS;User:native;User:CN=root"
