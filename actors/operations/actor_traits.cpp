@@ -1,8 +1,8 @@
 #include "actors/operations/actor_traits.hpp"
 
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/worker/any_thread/reported_traits.hpp"
 #include "runtime/topology/actor_status.hpp"
-#include "runtime/worker/placement/reported_traits.hpp"
 
 namespace troupe::operations {
 

@@ -2,10 +2,10 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/any_thread/actor_request.hpp"
+#include "actors/worker/any_thread/reported_traits.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/wire/alter_configs.hpp"
-#include "runtime/worker/placement/reported_traits.hpp"
 
 namespace troupe::worker {
 

@@ -1,9 +1,9 @@
 #define CAF_SUITE traits
 
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/worker/any_thread/reported_traits.hpp"
 #include "actors/worker/any_thread/topology_view.hpp"
 #include "runtime/metadata/own_type.hpp"
-#include "runtime/worker/placement/reported_traits.hpp"
 
 #include <troupe/application.hpp>
 

@@ -1,4 +1,4 @@
-#include "runtime/worker/placement/reported_traits.hpp"
+#include "actors/worker/any_thread/reported_traits.hpp"
 
 #include "runtime/metadata/own_type.hpp"
 
