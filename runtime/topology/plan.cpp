@@ -397,13 +397,17 @@ private:
   std::set<std::pair<std::string, std::string>> refused_; ///< kind and name
 };
 
-/// Prunable, not declared, not a link's, and not used by a declared actor.
-std::set<std::string> undeclared_topics(const desired_state& desired, const cluster_state& actual) {
+/// Those that the file has dropped, unless a link or a remaining actor uses them.
+std::set<std::string> topics_to_prune(const desired_state& desired, const cluster_state& actual) {
   std::set<std::string> names;
   for (auto& [name, topic] : actual.topics)
-    if (!desired.topics.contains(name) && metadata::traits_of(name).is_prunable && !topic.has_link)
+    if (desired.dropped_topics.contains(name) && metadata::traits_of(name).is_prunable && !topic.has_link)
       names.insert(name);
-  for (auto& [name, actor] : desired.actors) {
+  auto remaining = desired.actors;
+  for (auto& [name, actor] : actual.actors)
+    if (!desired.dropped_actors.contains(name) && !is_former_name(desired, name))
+      remaining.emplace(name, actor);
+  for (auto& [name, actor] : remaining) {
     for (const auto role : metadata::topic_roles)
       names.erase(metadata::owned_topic(name, role));
     for (auto& [key, topic] : topics_of(actor))
@@ -445,7 +449,7 @@ plan make_plan(const desired_state& desired, const cluster_state& actual, plan_s
     made.problems = check_node_ids(desired, actual);
   if (!made.problems.empty()) // every other difference would be about the wrong brokers
     return made;
-  auto undeclared = undeclared_topics(desired, actual);
+  auto dropped = topics_to_prune(desired, actual);
   if (scope != plan_scope::placement) {
     resource_planner resources{desired, actual, scope, made};
     resources.plan_topics();
@@ -453,14 +457,14 @@ plan make_plan(const desired_state& desired, const cluster_state& actual, plan_s
   }
   if (scope == plan_scope::everything) {
     for (auto& [name, actor] : actual.actors)
-      if (!desired.actors.contains(name) && !is_former_name(desired, name))
+      if (desired.dropped_actors.contains(name) && !is_former_name(desired, name))
         made.changes.push_back(
             {{change_action::remove, "actor", name, {"with its committed offsets"}, true}, delete_actor{}});
-    for (auto& name : undeclared)
+    for (auto& name : dropped)
       made.changes.push_back({{change_action::remove, "topic", name, {}, true}, delete_topic{}});
   }
   if (scope >= plan_scope::placement)
-    plan_placement(desired, actual, prune ? undeclared : std::set<std::string>{}, made);
+    plan_placement(desired, actual, prune ? dropped : std::set<std::string>{}, made);
   if (scope == plan_scope::everything)
     plan_membership(desired, actual, made);
   return made;

@@ -4,6 +4,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/operations/actor/grant_transfer.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -42,6 +43,7 @@ public:
         .and_then([&] {
           return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
         })
+        .and_then([&] { return copy_grants(admin_, from_, to_); })
         .and_then([&] { return admin_requests::delete_actor(admin_, from_); })
         .and_then([&] {
           return was_paused ? result<void>{}

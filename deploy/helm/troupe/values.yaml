@@ -90,7 +90,8 @@ workers:
     requests: {cpu: 250m, memory: 1Gi}
     limits: {memory: 1Gi}
 
-# Applied at each install and upgrade. The entries have the keys of a topology file. Removing one deletes nothing.
+# Applied at each install and upgrade. The entries have the keys of a topology file. A removed user, ACL or quota
+# is deleted. A removed topic or actor stays.
 topology:
   topics: [] # such as {name: orders, partitions: 6, retention.ms: 30d}
   users: [] # such as {name: billing, secretName: billing}; secretKey names another key than `password`

@@ -8,6 +8,7 @@
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/balancer.hpp"
+#include "runtime/metadata/controller/declaration_control.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -343,8 +344,10 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     after = to_configs(*actor);
   }
-  if (*after != owner.current)
-    add({actor_record{wanted.name, {after->begin(), after->end()}}});
+  if (*after == owner.current)
+    return {};
+  add({actor_record{wanted.name, {after->begin(), after->end()}}});
+  declaration_control{into()}.end_grants(wanted.name, owner.current, *after);
   return {};
 }
 
@@ -366,6 +369,8 @@ error config_control::alter_one(const altered_resource& wanted) {
     return alter_broker(wanted);
   case resource_kind::actor:
     return alter_actor(wanted);
+  case resource_kind::declaration:
+    return declaration_control{into()}.alter(wanted);
   }
   return {errc::invalid_request,
           "resource type " + std::to_string(static_cast<int>(wanted.kind))
@@ -386,8 +391,10 @@ alter_configs_reply config_control::decide(const alter_configs& what) {
   }
   // A smaller min.insync.replicas lets the high watermark go on without the eligible replicas; and where unclean
   // elections are allowed now, nobody need wait any longer.
-  auto is_actor = [](const altered_resource& one) { return one.kind == resource_kind::actor; };
-  if (!into().empty() && !std::ranges::all_of(what.resources, is_actor))
+  auto spares_partitions = [](const altered_resource& one) {
+    return one.kind == resource_kind::actor || one.kind == resource_kind::declaration;
+  };
+  if (!into().empty() && !std::ranges::all_of(what.resources, spares_partitions))
     add_changes(
         {}, broker_standing{image()},
         [](const partition& p) { return p.leader == no_leader || !p.elr.empty() || !p.last_known_elr.empty(); },

@@ -108,6 +108,8 @@ def the_command_line_the_plan_and_the_console_agree(broker):
         plan = broker.run("plan", file).out
         check_contains(plan, *warnings)
         check_equal(f"update topic {topic}  [DISCARDS DATA]" in plan, count > 0, plan)
+    file.write_text(f'[[topic]]\nname = "{topic}"\n"retention.ms" = "-1"\n')
+    broker.run("apply", file)
     file.write_text('[[topic]]\nname = "another"\n')
     [warning] = console("topics/delete", name=topic, dry_run=True)["warnings"]
     check_contains(broker.run("plan", file, "--prune").out, warning)

@@ -112,7 +112,8 @@ def a_topology_keeps_its_values_in_toml():
     actors = [{"name": "own", "type": "own", "inputs": ["orders"], "options": options}]
     objects = helm.objects_of(helm.render({"topology": {"topics": topics, "actors": actors}}))
     text = objects["ConfigMap/troupe-topology"]["data"]["topology.toml"]
-    check_equal(tomllib.loads(text.replace("$${", "${")), {"topic": topics, "actor": actors}, "the entries")
+    entries = {"topic": topics, "actor": actors, "topology_name": "helm-chart"}
+    check_equal(tomllib.loads(text.replace("$${", "${")), entries, "the entries")
     file = pathlib.Path(process.workdir("chart")) / "topology.toml"
     file.write_text(text)
     check_contains(troupe("topology", "draw", file).out, "orders", "own")

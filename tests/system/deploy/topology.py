@@ -146,15 +146,26 @@ def a_bad_topology_changes_nothing(site):
 
 
 @cases.case
-def removing_entries_deletes_nothing_and_discarding_needs_consent(site):
-    before = site.state()
+def removing_entries_revokes_access_and_discarding_needs_consent(site):
+    (topics, _, actors), _, retention = site.state()
     said = site.release(topics=[{"name": "found"}], users=[], acls=[], actors=[], allowDataLoss=True)
-    check_contains(said, "delete topic orders", "needs --prune")
+    check_contains(said, "delete topic orders", "needs --prune", "delete user billing: done")
+    before = site.state()
+    check_equal((before[0][0], before[0][2], before[2]), (topics, actors, retention), "the topics and actors")
+    check("billing" not in before[1], "the ACL of a removed user")
     shorter = [ORDERS | {"retention.ms": "2d"}]
     check_contains(site.release(code=1, topics=shorter, allowDataLoss=False), "topology.allowDataLoss=true")
     check_equal(site.state(), before, "the cluster")
     check_equal(site.records("orders"), RECORDS.decode(), "records")
     check_contains(site.release(topics=shorter, allowDataLoss=True), "update topic orders: done")
+
+
+@cases.case
+def removing_the_last_entries_revokes_them(site):
+    kept = site.values["topology"]["topics"]
+    check_contains(site.release(topics=[], quotas=[], groups=[]), "delete quota", ": done")
+    check_contains(site.troupe("quota", "list"), "no quotas")
+    site.release(topics=kept)
 
 
 @cases.case

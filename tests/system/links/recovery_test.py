@@ -196,7 +196,7 @@ def an_export_has_whole_transactions(primary, standby):
     process.wait_until(lambda: "plain" in values(primary, "cut"), 60, "the marker", 0.2)
     Link(primary, "cut").create(standby, "cut")("failback", "--export", primary.folder / "cut", "--yes")
     check_equal(exported(primary.folder / "cut/cut.jsonl"), ["first", "second", "third", "plain"], "the export")
-    check_contains(link("delete"), "add the link's former mirrors to it, or the next `troupe apply --prune`")
+    link("delete")
 
 
 @cases.case

@@ -122,9 +122,9 @@ def a_topology_is_applied_once_and_shows_no_secret(made):
     made.admin("user", "create", "stale", "--generate")
     file.write_text(made.file.read_text() + RESOURCES.replace(', "write"', ""))
     troupe("apply", file, env=env)
-    check("stale" in made.admin("user", "list").out, "removed without --prune")
+    check("write" in made.admin("acl", "list").out, "removed without --prune")
     troupe("apply", file, "--prune", "--yes", env=env)
-    check_equal([row["user"] for row in made.admin("user", "list", "--json").rows], ["admin", "app"], "users")
+    check_equal([row["user"] for row in made.admin("user", "list", "--json").rows], ["admin", "app", "stale"], "users")
     check_equal([row["operation"] for row in made.admin("acl", "list", "--json").rows], ["read"], "ACLs")
     check(not any(b"hunter" in path.read_bytes() for path in made.folder.rglob("*.log")), "a password is in a log")
 

@@ -84,21 +84,6 @@ def only_the_acls_of_a_changed_actor_wait_and_a_failed_apply_names_them():
 
 
 @cases.case
-def a_former_principal_that_keeps_its_acls_gets_a_note():
-    note = "User:app, the former principal of actor 'copier', keeps its ACLs"
-    moved = copier(more='principal = "User:new"\ngrant_acls = true')
-    with secured() as broker:
-        broker.run("apply", write(broker, copier()))
-        check_contains(broker.run("plan", write(broker), "--prune").err, note)
-        for actors in ((), (moved, copier("second"))):
-            check_equal(note in broker.run("plan", write(broker, *actors)).err, False, "a note while it is in use")
-        said = broker.run("apply", write(broker, moved), "--prune").err
-        check_contains(said, note)
-        broker.run(*re.search(r"`troupe (acl remove .*)`", said)[1].split())
-        check_equal(len(broker.command("acl", "list")), 3, "the ACLs")
-
-
-@cases.case
 def a_grant_that_closes_an_open_topic_gets_a_note():
     with secured(allow_everyone_if_no_acl_found="true") as broker:
         broker.create_topic("orders")

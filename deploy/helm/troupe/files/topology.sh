@@ -50,7 +50,7 @@ await_pods() {
 }
 
 apply() {
-  troupe apply $file --server "${BROKERS%% *}:9092" "$@" 2>&1
+  troupe apply $file --server "${BROKERS%% *}:9092" --revoke "$@" 2>&1
 }
 
 if [ "$1" = check ]; then

@@ -1,6 +1,9 @@
 {{- /* One hook checks the topology before Helm changes anything. Another applies it afterwards. */}}
-{{- with include "troupe.topology" . }}
+{{- $entries := include "troupe.topology" . }}
 {{- $v := $.Values }}
+{{- /* An upgrade may have removed the last user or ACL, so the hooks also run without entries if they can log in. */}}
+{{- $canConnect := or (not $v.tls.requireClientCertificate) (get ($v.topology | default dict) "clientSecretName") }}
+{{- if or $entries (and .Release.IsUpgrade $v.sasl.secretName $v.topology $canConnect) }}
 {{- $name := include "troupe.name" $ }}
 {{- $wait := $v.topology.waitSeconds | default 240 | int }}
 {{- $domain := print "-nodes." $.Release.Namespace ".svc" }}
@@ -27,7 +30,7 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 data:
   topology.toml: |
-    {{- trim . | nindent 4 }}
+    {{- print $entries "\ntopology_name = \"helm-chart\"" | trim | nindent 4 }}
   client.properties: |
     {{- include "troupe.clientProperties" $ | nindent 4 }}
   topology.sh: |

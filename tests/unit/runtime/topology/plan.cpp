@@ -330,6 +330,10 @@ CAF_TEST(a declared actor keeps its pause and its topics) {
     actual.topics[name] = actual.topics["t"];
   CAF_CHECK_EQUAL(summary(), "");
   desired.actors.clear();
+  CAF_CHECK_EQUAL(summary(), ""); // another file may have declared them
+  desired.dropped_topics = {"used", "a-changelog", "__consumer_offsets"};
+  CAF_CHECK_EQUAL(summary(), ""); // the actor still uses them
+  desired.dropped_actors = {"a"};
   CAF_CHECK_EQUAL(summary(), "-a![with its committed offsets]-a-changelog!-used!");
   CAF_CHECK_EQUAL(summary(plan_scope::additive), "");
 }

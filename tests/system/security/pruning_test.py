@@ -1,0 +1,148 @@
+"""`apply --prune` deletes only what its file has declared, and a grant ends with its actor."""
+
+import console_api
+import node
+import process
+from report import Cases, check_contains, check_equal, expect, main
+
+cases = Cases("pruning")
+
+
+def secured(**settings):
+    own = {"admin_listener": "off", "authorizer_enable": "true", "super_users": "User:ANONYMOUS"}
+    return node.Node(process.workdir("pruning"), settings=console_api.SMALL_INTERNAL_TOPICS | own | settings)
+
+
+def topics(*names):
+    return "".join(f'[[topic]]\nname = "{name}"\n' for name in names)
+
+
+def reader(user):
+    return f'[[acl]]\nprincipal = "{user}"\ntopic = "orders"\noperations = "read"\n'
+
+
+def access(user):
+    login = f'[[user]]\nname = "{user}"\npassword_env = "PASSWORD"\n'
+    return login + reader(user) + f'[[quota]]\nuser = "{user}"\nproducer_byte_rate = 1000\n'
+
+
+def copier(name="copier", more='principal = "User:app"'):
+    return (
+        f'[[actor]]\nname = "{name}"\ntype = "copy"\ninputs = ["orders"]\noutputs = ["copies"]\n'
+        f'guarantee = "exactly-once"\ngrant_acls = true\n{more}\n'
+    )
+
+
+def apply(broker, name, text, *flags, **options):
+    file = broker.folder / name
+    file.parent.mkdir(exist_ok=True)
+    file.write_text(text)
+    return broker.run("apply", file, "--yes", *flags, env={"PASSWORD": "a-long-password"}, **options)
+
+
+def check_access(broker, *users):
+    check_equal([row["user"] for row in broker.command("user", "list")], list(users), "the users")
+    check_equal(principals(broker), list(users), "the principals with ACLs")
+    check_equal(len(broker.command("quota", "list")), len(users), "the quotas")
+
+
+def principals(broker):
+    return sorted({row["principal"].removeprefix("User:") for row in broker.command("acl", "list")})
+
+
+def topic_names(broker):
+    return [name for name in broker.run("topic", "list").out.split() if name in ("orders", "copies", "pay", "manual")]
+
+
+@cases.case
+def a_file_prunes_its_last_entries_and_nothing_else():
+    with secured() as broker:
+        broker.create_topic("manual")
+        apply(broker, "shop.toml", topics("orders", "copies") + access("web") + copier(more='principal = "User:web"'))
+        apply(broker, "hr.toml", topics("pay") + access("contractor"))
+        check_contains(apply(broker, "hr.toml", topics("pay")).out, "delete user contractor  [needs --prune]")
+        broker.kill()
+        check_access(broker.start(), "contractor", "web")
+        apply(broker, "hr.toml", "topic = []", "--revoke")
+        check_access(broker, "web")
+        check_equal(topic_names(broker), ["copies", "manual", "orders", "pay"], "the topics after --revoke")
+        broker.run("acl", "add", "--user", "contractor", "--operation", "read", "--topic", "orders")
+        apply(broker, "hr.toml", "topic = []", "--prune")
+        check_equal(topic_names(broker), ["copies", "manual", "orders"], "the topics after --prune")
+        check_equal(principals(broker), ["contractor", "web"], "the ACL that was added again by hand")
+        check_equal(len(broker.command("actor", "list")), 1, "the other file's actor")
+
+
+@cases.case
+def an_entry_stays_while_another_file_declares_or_uses_it():
+    with secured() as broker:
+        apply(broker, "one.toml", topics("orders", "copies") + access("ada"))
+        apply(broker, "two.toml", access("ada") + copier(more='principal = "User:ada"'))
+        check_contains(apply(broker, "one.toml", "topic = []", "--prune").err, "two.toml also declares 3")
+        check_access(broker, "ada")
+        check_equal(topic_names(broker), ["copies", "orders"], "the topics that an actor uses")
+        apply(broker, "two.toml", "topic = []", "--prune")
+        check_access(broker)
+        apply(broker, "one.toml", "topic = []", "--prune")
+        check_equal(topic_names(broker), [], "the topics without their actor")
+
+
+@cases.case
+def a_file_is_recognized_in_another_folder_and_told_from_a_namesake():
+    with secured() as broker:
+        apply(broker, "a/app.toml", topics("pay") + access("ada") + access("bob"))
+        apply(broker, "b/app.toml", topics("orders") + access("web"), "--prune")
+        check_access(broker, "ada", "bob", "web")
+        apply(broker, "c/app.toml", topics("pay") + access("ada"), "--prune")
+        check_access(broker, "ada", "web")
+        replaced = topics("pay") + access("eve")
+        former = broker.folder / "c/app.toml"
+        check_contains(apply(broker, "d/app.toml", replaced, "--prune", code=2).err, f"--renamed-from {former}")
+        check_contains(apply(broker, "new.toml", replaced, "--renamed-from", "typo", code=1).err, str(former))
+        apply(broker, "new.toml", replaced, "--prune", "--renamed-from", former)
+        check_access(broker, "eve", "web")
+
+
+@cases.case
+def a_pipe_needs_a_name():
+    with secured() as broker:
+        name = 'topology_name = "hr"\n'
+        check_contains(broker.refused("apply", "/dev/stdin", "--prune", input=reader("ada"), code=2), "topology_name")
+        check_contains(broker.refused("plan", "/dev/stdin", input='topology_name = "a/b"', code=2), "is invalid")
+        broker.run("apply", "/dev/stdin", input=name + reader("ada"))
+        apply(broker, "any.toml", name + reader("bob"), "--prune")
+        check_equal(principals(broker), ["bob"], "the principals")
+
+
+@cases.case
+def a_grant_ends_with_its_actor_and_leaves_equal_acls():
+    with secured() as broker:
+        broker.run("acl", "add", "--user", "app", "--operation", "write", "--topic", "copies")
+        apply(broker, "acl.toml", reader("app"))
+        others = broker.command("acl", "list")
+        apply(broker, "app.toml", topics("orders", "copies") + copier())
+        broker.run("actor", "delete", "copier", "--yes")
+        check_equal(broker.command("acl", "list"), others, "the ACLs of a file and of an operator")
+
+
+@cases.case
+def a_grant_follows_the_principal_and_the_name():
+    with secured() as broker:
+        both = topics("orders", "copies")
+        apply(broker, "app.toml", both + copier())
+        count = len(broker.command("acl", "list"))
+        for line in ('principal = "User:native"', ""):
+            apply(broker, "app.toml", both + copier(more=line))
+            check_equal((principals(broker), len(broker.command("acl", "list"))), (["native"], count), "the grant")
+        apply(broker, "app.toml", both + copier("second", 'renamed_from = "copier"'))
+        check_equal("copier" in broker.run("acl", "list").out, False, "an ACL for the first name")
+        broker.run("actor", "rename", "second", "third")
+        check_equal("second" in broker.run("acl", "list").out, False, "an ACL for the second name")
+        broker.produce("orders", ["one"])
+        expect(lambda: broker.values("copies", "--isolation", "read_committed"), ["one"], "the copy")
+        broker.run("actor", "delete", "third", "--yes")
+        check_equal(principals(broker), [], "the principals")
+
+
+if __name__ == "__main__":
+    main(cases)
