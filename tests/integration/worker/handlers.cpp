@@ -26,7 +26,8 @@ CAF_TEST(stores survive a power cut) {
 
 CAF_TEST(an instance fences its predecessor and ignores its open transaction) {
   shop cluster;
-  CAF_REQUIRE(cluster.admin.create_topic({.name = "a-changelog", .configs = {{"cleanup.policy", "compact"}}}));
+  CAF_REQUIRE(cluster.admin.create_topic(
+      {.name = "a-changelog", .configs = {{"cleanup.policy", "compact"}, {"actor.owner", "a/changelog"}}}));
   const auto& access = cluster.client().access();
   auto old =
       client::spawn_transactional_producer(access.system(), access, {.topic_per_message = true}, {"a-0"}).value();

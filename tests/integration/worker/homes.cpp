@@ -204,7 +204,7 @@ CAF_TEST(a topic of the user that has the reserved name keeps its records) {
     if (is_input)
       CAF_CHECK_EQUAL(cluster.ask("ada", "1"), "6");
     else
-      CHECK_CONTAINS(cluster.instances("a").at(worker::home_of("ada", 3)).last_error, "that name is reserved");
+      CAF_CHECK(cluster.reports("troupe actor adopt a a-repartition"));
   }
 }
 

@@ -1,0 +1,135 @@
+"""The owner of a topic: how it is recorded, what keeps it, and troupe actor adopt"""
+
+import process
+from linked import Link, single_node
+from report import Cases, check_contains, check_equal, expect, main
+
+cases = Cases("actor-owners")
+TOPOLOGY = """
+topic = [{name = "orders", partitions = 2}, %s]
+actor = [{name = "totals", type = "aggregate", inputs = ["orders"], options = {sum = "cents"}}]
+"""
+OWNERS = {"totals-changelog": "totals/changelog", "totals-repartition": "totals/repartition"}
+COMPACTED = {"cleanup.policy": "compact"}
+
+
+def started(**settings):
+    return single_node("actor-owners", group_initial_rebalance_delay_ms=0, **settings)
+
+
+def apply(broker, topic=""):
+    (broker.folder / "app.toml").write_text(TOPOLOGY % topic)
+    broker.run("apply", broker.folder / "app.toml", "--yes")
+
+
+def order(broker, actor="totals"):
+    """Returns the number of orders that the actor has counted."""
+    broker.produce("orders", ['ada:{"cents":5}'], "-k", ":")
+    broker.run("actor", "wait", deadline_s=90)
+    return broker.run("actor", "get", actor, "ada").json["count"]
+
+
+def owners(broker):
+    return {
+        topic["topic"]: option["value"]
+        for topic in broker.command("topic", "describe")
+        for option in topic["options"]
+        if option["name"] == "actor.owner" and option["value"]
+    }
+
+
+@cases.case
+def the_owner_outlasts_changes_of_configs_a_reset_and_a_rename():
+    with started() as broker:
+        apply(broker)
+        check_equal(order(broker), 1, "the count")
+        check_equal(owners(broker), OWNERS, "the owners")
+        apply(broker, '{name = "totals-changelog", cleanup_policy = "compact"}')
+        broker.run("plan", broker.folder / "app.toml", "--check")
+        check_contains(broker.refused("topic", "alter", "totals-changelog", "--reset", "actor.owner"), "be removed")
+        broker.run("actor", "reset", "totals", "--yes")
+        check_equal(owners(broker), OWNERS, "the owners after a reset")
+        check_equal(order(broker), 2, "the count after a reset")
+        broker.run("actor", "rename", "totals", "sums")
+        renamed = {"sums-changelog": "sums/changelog", "sums-repartition": "sums/repartition"}
+        check_equal(owners(broker), OWNERS | renamed, "the owners after a rename")
+        check_equal(order(broker, "sums"), 3, "the count after a rename")
+
+
+@cases.case
+def an_actor_adopts_an_unwritten_topic_and_waits_for_any_other():
+    with started() as broker:
+        broker.create_topic("totals-repartition", 2)
+        broker.create_topic("totals-changelog", 1, COMPACTED)
+        broker.produce("totals-changelog", ["eu/ada:mine"], "-k", ":")
+        apply(broker)
+        command = "troupe actor adopt totals totals-changelog"
+        expect(lambda: command in broker.run("actor", "describe", "totals", code=None).text, True, "the error")
+        check_contains(broker.run("actor", "reset", "totals", "--yes").err, "'totals-changelog' is left alone")
+        check_contains(broker.refused("actor", "rescale", "totals"), command)
+        check_equal(broker.values("totals-changelog"), ["mine"], "the user's records")
+        check_equal(len(broker.command("topic", "offsets", "totals-changelog")), 1, "the user's partitions")
+        check_contains(broker.refused("actor", "adopt", "totals", "orders"), "can own only")
+        check_contains(broker.refused(*command.split()[1:]), "nothing was changed", "--yes")
+        check_contains(broker.run(*command.split()[1:], "--dry-run").out, "would adopt")
+        check_equal(owners(broker), {}, "the owners before the adoption")
+        check_contains(broker.run(*command.split()[1:], "--yes").out, "adopted")
+        check_contains(broker.run(*command.split()[1:]).out, "already owns")
+        broker.run("actor", "reset", "totals", "--yes")
+        expect(lambda: owners(broker), OWNERS, "the owners")
+        check_equal(order(broker), 1, "the count")
+
+
+@cases.case
+def a_rename_frees_an_actor_from_a_users_topic():
+    with started() as broker:
+        broker.create_topic("totals-changelog", 2, COMPACTED)
+        broker.produce("totals-changelog", ["eu/ada:mine"], "-k", ":")
+        apply(broker)
+        broker.run("actor", "rename", "totals", "sums")
+        check_equal(order(broker, "sums"), 1, "the count")
+        check_equal("mine" in broker.values("sums-changelog"), False, "a copy of the user's record")
+        check_equal(broker.values("totals-changelog"), ["mine"], "the user's records")
+
+
+@cases.case
+def only_a_user_who_may_read_and_erase_a_topic_hands_it_over():
+    with started(authorizer_enable="true", allow_everyone_if_no_acl_found="true") as broker:
+        broker.create_topic("totals-changelog", 2, COMPACTED)
+        for operation in ("alter-configs", "read", "write", "delete"):
+            broker.run("acl", "add", "--user", "*", "--topic", "totals-changelog", "--operation", operation)
+            done = broker.run("actor", "adopt", "totals", "totals-changelog", "--yes", code=None)
+            check_equal(done.returncode, 0 if operation == "delete" else 1, f"the exit code with {operation}")
+
+
+@cases.case
+def a_link_carries_the_owners_through_a_failover():
+    with started() as source, started() as target:
+        apply(source)
+        order(source)
+        link = Link(target, "standby").create(source, "orders,totals-.*").catch_up()
+        link("failover", "--yes")
+        check_equal(owners(target), OWNERS, "the owners")
+        apply(target)
+        check_contains(target.run("actor", "reset", "totals", "--yes").out, "deleted the state in totals-changelog")
+        check_equal(order(target), 2, "the count")
+
+
+@cases.case
+def a_restore_carries_the_owner_unless_it_renames_the_topic():
+    store = f"file://{process.workdir('store')}/objects"
+    with started(object_store=store, remote_upload_interval_ms=200) as source:
+        apply(source)
+        order(source)
+        restore = ("restore", "--from", store, "--topic", "totals-changelog")
+        probe = (*restore, "--as", "copy")
+        expect(lambda: source.run(*probe, "--dry-run", code=None).returncode, 0, "the exit code of the dry run")
+        source.run(*probe, "--yes")
+        check_equal(owners(source), OWNERS, "the owners, without the copy")
+        with started(object_store=f"{store}-of-target") as target:
+            target.run(*restore, "--yes")
+            check_equal(owners(target), {"totals-changelog": "totals/changelog"}, "the restored owner")
+
+
+if __name__ == "__main__":
+    main(cases)
