@@ -4,6 +4,7 @@
 #include "actors/worker/any_thread/actor_request.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/topology_view.hpp"
+#include "runtime/metadata/security_types.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/wire/metadata.hpp"
 
@@ -62,7 +63,8 @@ std::optional<bool> replay_input::is_readable(const metadata::metadata_image& im
 void replay_input::request_permission(const std::string& topic, topic_id id) {
   if (std::exchange(is_waiting_, true))
     return;
-  wire::metadata_request request{.allow_auto_topic_creation = false, .include_topic_authorized_operations = true};
+  wire::metadata_request request{
+      .topics = {}, .allow_auto_topic_creation = false, .include_topic_authorized_operations = true};
   request.topics.emplace().emplace_back().name = topic;
   auto on_response = [this, id](const result<wire::metadata_response>& response) {
     is_waiting_ = false;
