@@ -1,12 +1,14 @@
 #include "cli/config/actor_permissions.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/application/committed_state.hpp"
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/program.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/metadata/records.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/topology/actor_acls.hpp"
 
@@ -284,7 +286,18 @@ config::mistakes check_grants(const config::topology& file) {
 actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_name& stored) {
   if (plan.file.granted_actors.empty())
     return {};
-  return file_needs{plan.file, remaining_actors(stored, plan)}.grants();
+  auto grants = file_needs{plan.file, remaining_actors(stored, plan)}.grants();
+  // Until the upgrade is finalized, no actor has a replay topic, and the plan stays that of 0.9.0.
+  if (!application_support::has_metadata_level(plan.admin, metadata::metadata_level::recorded_owners).value_or(true))
+    for (const auto& entry : plan.file.actors) {
+      const auto topic = metadata::owned_topic(entry.definition.name, metadata::topic_role::replay);
+      auto names_it = [&](const auto& other) { return metadata::names_topic(other.definition, topic); };
+      if (std::ranges::none_of(plan.file.actors, names_it))
+        std::erase_if(grants, [&](const auto& grant) {
+          return grant.first.resource == security::acl_resource::topic && grant.first.name == topic;
+        });
+    }
+  return grants;
 }
 
 config::mistakes note_actor_acls(const config::topology& file) {

@@ -3,6 +3,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/http_listener/browser_rules.hpp"
+#include "actors/http_listener/recent_writes.hpp"
 #include "actors/http_listener/waiting_requests.hpp"
 
 using namespace troupe;
@@ -62,4 +63,16 @@ CAF_TEST(large requests leave room for small ones) {
   CAF_CHECK_EQUAL(admit("b", 600'000), 200u);
   CAF_CHECK_EQUAL(admit("c", 100'000), 503u);
   CAF_CHECK_EQUAL(admit("a", 1'000), 200u);
+}
+
+CAF_TEST(a write is remembered until it is a day old or the newer ones need its memory) {
+  recent_writes writes;
+  const auto first = writes.find_or_add("a", 1, 0);
+  CAF_CHECK(writes.find_or_add("a", 1, recent_writes::retention_ms - 1) == first);
+  const auto now_ms = recent_writes::retention_ms;
+  const auto second = writes.find_or_add("a", 1, now_ms);
+  CAF_CHECK(second != first);
+  for (int large = 0; large < 40; ++large)
+    writes.find_or_add(std::to_string(large), 50'000, now_ms);
+  CAF_CHECK(writes.find_or_add("a", 1, now_ms) != second);
 }

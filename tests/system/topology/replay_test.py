@@ -1,0 +1,159 @@
+"""A replay of dead letters reaches its actor once, and no other reader of the input."""
+
+import json
+
+import console_api
+import node
+import process
+from commands import on_terminal
+from report import Cases, check, check_contains, check_equal, expect, main
+
+cases = Cases("replay")
+KEYS = ["ada", "bob", "eve", "joe", "kim", "lee"]
+STATELESS = "function handle(record) BUG troupe.send('@-out', record.key, record.topic) end"
+COUNTING = (
+    "function handle(record, state) BUG state.n = (state.n or 0) + 1 troupe.send('@-out', record.key, record.topic) end"
+)
+
+
+def deploy(broker, name, script, extra, is_broken, partitions=3):
+    bug = "if record.value.bad then error('a bug') end" if is_broken else ""
+    file = broker.folder / f"{name}.toml"
+    text = f"""
+        topic = [{{name = "@-in", partitions = {partitions}}}, {{name = "@-out"}}, {{name = "@-dead"}}]
+        [[actor]]
+        name = "@"
+        type = "lua"
+        inputs = ["@-in"]
+        outputs = ["@-out"]
+        dead_letter_topic = "@-dead"
+        max_attempts = 1
+        options.script = "{script.replace("BUG", bug)}"
+        {extra}"""
+    file.write_text(text.replace("@", name))
+    broker.run("apply", file, "--yes", deadline_s=90)
+
+
+def committed(broker, topic):
+    return broker.values(topic, "--isolation", "read_committed")
+
+
+def make_letters(broker, name, script, extra=""):
+    """Each key has one record that is handled and one that fails, in a partition that is not its own."""
+    deploy(broker, name, script, extra, True)
+    lines = [f"{key}:{json.dumps({'user': key, 'bad': bad})}" for key in KEYS for bad in (False, True)]
+    broker.produce(f"{name}-in", lines, "-k", ":", "--partition", 1)
+    expect(lambda: len(committed(broker, f"{name}-dead")), len(KEYS), "the dead letters")
+    deploy(broker, name, script, extra, False)
+
+
+def check_replay(broker, name):
+    broker.run("actor", "replay", name, deadline_s=90)
+    broker.run("actor", "wait", name, deadline_s=90)
+    check_equal(committed(broker, f"{name}-out"), [f"{name}-in"] * 2 * len(KEYS), "the topics that the handler saw")
+    check_equal(len(broker.values(f"{name}-in")), 2 * len(KEYS), "the records of the input")
+
+
+def check_counts(broker, name):
+    counts = [json.loads(broker.run("actor", "get", name, key).out) for key in KEYS]
+    check_equal(counts, [{"n": 2}] * len(KEYS), "the state")
+
+
+@cases.case
+def an_actor_without_state_follows_its_growing_input(broker):
+    make_letters(broker, "plain", STATELESS)
+    check_replay(broker, "plain")
+    deploy(broker, "plain", STATELESS, "", True, partitions=5)
+    broker.produce("plain-in", ['{"bad": true}'], "--partition", 4)
+    expect(lambda: len(committed(broker, "plain-dead")), len(KEYS) + 1, "the dead letters")
+    deploy(broker, "plain", STATELESS, "", False, partitions=5)
+    broker.run("actor", "replay", "plain", deadline_s=90)
+    expect(lambda: len(committed(broker, "plain-out")), 2 * len(KEYS) + 1, "the outputs")
+
+
+@cases.case
+def a_letter_reaches_the_state_of_its_key_and_a_reset_does_not_repeat_it(broker):
+    make_letters(broker, "entity", COUNTING, 'guarantee = "exactly-once"')
+    check_replay(broker, "entity")
+    check_counts(broker, "entity")
+    broker.run("actor", "reset", "entity", "--yes", deadline_s=90)
+    broker.run("actor", "replay", "entity", deadline_s=90)
+    broker.run("actor", "wait", "entity", deadline_s=90)
+    check_counts(broker, "entity")
+
+
+@cases.case
+def a_singleton_gets_the_letters_of_all_partitions(broker):
+    make_letters(broker, "single", COUNTING, 'placement = "singleton"')
+    check_replay(broker, "single")
+    check_counts(broker, "single")
+
+
+@cases.case
+def letters_that_wait_during_a_rescale_follow_their_keys(broker):
+    make_letters(broker, "grown", COUNTING)
+    broker.run("actor", "pause", "grown")
+    broker.run("actor", "replay", "grown", deadline_s=90)
+    broker.run("actor", "rescale", "grown", "--partitions", 5, deadline_s=90)
+    broker.run("actor", "resume", "grown")
+    broker.run("actor", "wait", "grown", deadline_s=90)
+    check_counts(broker, "grown")
+
+
+@cases.case
+def a_grant_covers_the_replay_topic(broker):
+    make_letters(broker, "granted", STATELESS, 'principal = "User:granted"\ngrant_acls = true')
+    check_replay(broker, "granted")
+
+
+@cases.case
+def an_actor_that_may_not_read_the_replay_topic_keeps_running_and_keeps_its_letters(broker):
+    user = ["acl", "add", "--user", "old"]
+    broker.run(*user, "--operation", "describe", "--topic", "*")
+    broker.run(*user, "--operation", "read", "--topic", "old-in", "--group", "old")
+    broker.run(*user, "--operation", "write", "--topic", "old-out", "--topic", "old-dead")
+    make_letters(broker, "old", STATELESS, 'principal = "User:old"')
+    check_contains(broker.refused("actor", "replay", "old", deadline_s=90), "User:old needs Read", "old-replay")
+    broker.run("actor", "wait", "old", deadline_s=90)
+    broker.run(*user, "--operation", "read", "--topic", "old-replay")
+    check_replay(broker, "old")
+
+
+@cases.case
+def a_users_topic_of_that_name_is_neither_written_nor_read(broker):
+    broker.create_topic("taken-replay")
+    broker.produce("taken-replay", ["mine"])
+    make_letters(broker, "taken", STATELESS)
+    check_contains(broker.refused("actor", "replay", "taken"), "taken-replay")
+    check_equal(broker.values("taken-replay"), ["mine"], "the user's records")
+    check_equal(len(committed(broker, "taken-out")), len(KEYS), "the outputs")
+
+
+@cases.case
+def the_replay_of_a_queue_names_the_other_groups_and_asks(broker):
+    for topic in ("jobs", "jobs-dead"):
+        broker.create_topic(topic)
+    broker.produce("jobs", ["1"])
+    broker.run("group", "config", "workers", "-c", "errors.deadletterqueue.topic.name=jobs-dead")
+    broker.run("consume", "jobs", "--queue", "-g", "workers", "--from-beginning", "-e", "--acknowledge", "reject")
+    broker.run("consume", "jobs", "-g", "billing", "--from-beginning", "-e")
+    expect(lambda: broker.values("jobs-dead"), ["1"], "the dead letter")
+    preview = console_api.Console(broker.admin_port)("letters/replay", name="workers", queue=True, dry_run=True)
+    check_equal(preview["other_groups"], ["billing"], "the groups in the console")
+    code, screen = on_terminal(broker, "no", "group", "replay", "workers")
+    check(code == 1 and "group 'billing'" in screen and "Type yes" in screen, screen)
+    check_equal(broker.values("jobs"), ["1"], "the jobs after a refusal")
+    check_equal(on_terminal(broker, "", "group", "replay", "workers", "--yes")[0], 0, "the exit code with --yes")
+    check_equal(broker.values("jobs"), ["1", "1"], "the jobs")
+
+
+if __name__ == "__main__":
+    settings = {
+        "authorizer_enable": "true",
+        "super_users": "User:ANONYMOUS;User:native",
+        "allow_scripts": "true",
+        "admin_listener": f"127.0.0.1:{process.free_port()}",
+        "group_initial_rebalance_delay_ms": 0,
+    }
+    with node.Node(process.workdir("replay"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as shared:
+        main(cases, shared)
