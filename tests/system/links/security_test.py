@@ -78,6 +78,11 @@ def the_documented_permissions_are_enough(source, target, directory):
     file = directory.parent / "acls.toml"
     file.write_text('[[acl]]\nprincipal = "carol"\ntopic = "orders"\noperations = ["read"]\n')
     check("delete" not in target.run("plan", file, "--prune").text, "the plan deletes what the link has copied")
+    file.write_text(file.read_text().replace("carol", "bob"))
+    target.run("apply", file)
+    file.write_text("acl = []")
+    target.run("apply", file, "--prune")
+    check("User:bob" in target.run("acl", "list").text, "a file has pruned an ACL that the link also copies")
 
 
 @cases.case

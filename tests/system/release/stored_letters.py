@@ -17,7 +17,7 @@ import node
 import process
 import released
 import stored_owners
-from report import check_equal, expect
+from report import check_contains, check_equal, expect
 from stored_pipeline import committed
 
 FIXTURE = "open-letters"
@@ -135,14 +135,24 @@ def check_queues(broker):
     expect(lambda: broker.values("missing"), ["0"], "the letter that waited for its topic")
 
 
+def check_adopted_grant(broker):
+    """Applying the unchanged file records the grant, which then ends with its actor."""
+    broker.run("acl", "add", "--user", "guard", "--operation", "read", "--topic", "late")
+    broker.run("apply", broker.folder / "app.toml", "--prune")
+    broker.run("actor", "delete", "guard", "--yes")
+    check_equal(len(broker.command("acl", "list")), 1, "the ACLs besides the grant")
+
+
 def check_restored(release):
     with secured_node(released.unpack(FIXTURE, release)) as broker:
         released.check_level(broker, release)
         check_actor(broker)
+        check_contains(broker.refused("apply", broker.folder / "app.toml", "--prune"), "troupe cluster upgrade")
         stored_owners.finalize_and_check_adoption(broker)
         broker.kill()
         check_queues(broker.start())
         call(broker, NEXT_SECRET)
         await_calls(broker, 4)
+        check_adopted_grant(broker)
         check_equal(broker.stop(), 0, "exit code")
         released.verify_files(broker)

@@ -65,12 +65,17 @@ def pruning_keeps_what_is_in_use(broker):
     for base, referrer in (("kept-base", "carts-value"), ("old-base", "old-user")):
         broker.register(base, MONEY)
         broker.register(referrer, order(), "-r", f"shop.Money={base}")
-    broker.run("apply", write(broker))
-    file = broker.file("small.toml", '[[topic]]\nname = "carts"\n[[schema]]\nsubject = "money"\nfile = "money.avsc"\n')
+    broker.register("by-hand", MONEY)
+    entry = '[[schema]]\nsubject = "{}"\nfile = "{}.avsc"\n'.format
+    more = entry("kept-base", "money") + entry("old-base", "money")
+    for base, referrer in (("kept-base", "carts-value"), ("old-base", "old-user")):
+        more += entry(referrer, "order") + f'references = [{{ name = "shop.Money", subject = "{base}" }}]\n'
+    broker.run("apply", write(broker, text=SHOP + more))
+    file = broker.file("shop.toml", '[[topic]]\nname = "carts"\n[[schema]]\nsubject = "money"\nfile = "money.avsc"\n')
     check_equal(plan(broker, file, "--prune", "--registry", broker.registry.url), [], "with a URL")
     broker.run("apply", file, "--prune", code=1)
     broker.run("apply", file, "--prune", "--yes")
-    check_equal(broker.run("schema", "list").out.split(), ["carts-value", "kept-base", "money"], "subjects")
+    check_equal(broker.run("schema", "list").out.split(), ["by-hand", "carts-value", "kept-base", "money"], "subjects")
 
 
 @cases.case

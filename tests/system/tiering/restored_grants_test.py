@@ -1,0 +1,40 @@
+"""A restore brings back which file declares a resource, and which actor an ACL is granted to."""
+
+from backups import StoreCluster, new_store
+from report import Cases, check_equal, main
+
+cases = Cases("restored grants")
+SECURED = {"authorizer_enable": "true", "super_users": '"User:ANONYMOUS"'}
+KEPT = """
+topology_name = "shop"
+topic = [{name = "orders", "remote.storage.enable" = true}, {name = "copies", "remote.storage.enable" = true}]
+actor = [{name = "copier", type = "copy", inputs = ["orders"], outputs = ["copies"], grant_acls = true}]
+"""
+DROPPED = 'acl = [{principal = "contractor", topic = "orders", operations = "read"}]\n'
+
+
+def principals(cluster):
+    return sorted({row["principal"] for row in cluster.command("acl", "list")})
+
+
+@cases.case
+def a_restored_file_prunes_and_a_restored_grant_ends():
+    store = new_store()
+    with StoreCluster(store, **SECURED) as source:
+        file = source.folder / "shop.toml"
+        file.write_text(KEPT + DROPPED)
+        source.members[0].run("apply", file)
+        source.run("acl", "add", "--user", "auditor", "--operation", "read", "--topic", "orders")
+        source.await_backup("orders", "copies")
+    with StoreCluster(store, **SECURED) as target:
+        target.restore()
+        check_equal(principals(target), ["User:auditor", "User:contractor", "User:native"], "the restored ACLs")
+        target.run("actor", "delete", "copier", "--yes")
+        check_equal(principals(target), ["User:auditor", "User:contractor"], "the ACLs without the actor")
+        file.write_text(KEPT[: KEPT.index("actor =")])
+        target.members[0].run("apply", file, "--prune")
+        check_equal(principals(target), ["User:auditor"], "the ACLs after --prune")
+
+
+if __name__ == "__main__":
+    main(cases)
