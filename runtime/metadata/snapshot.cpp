@@ -45,6 +45,25 @@ void append_topic(std::vector<record>& records, const topic& t, metadata_level l
     records.push_back(excluded_brokers_record{t.id, t.excluded_brokers});
 }
 
+void append_broker(std::vector<record>& records, const broker& b, metadata_level level) {
+  records.push_back(
+      register_broker_record{b.node, b.incarnation, b.epoch, b.endpoints, b.rack, b.fenced, b.served_epoch});
+  if (b.shutting_down)
+    records.push_back(shut_down_broker_record{b.node, b.epoch});
+  if (b.is_sick() && level >= metadata_level::broker_sickness)
+    records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
+  else if (b.full)
+    records.push_back(broker_room_record{b.node, b.epoch, false});
+  if (b.directory_sickness != sickness{})
+    records.push_back(directory_sickness_record{b.node, b.epoch, b.directory_sickness});
+  if (b.cordoned)
+    records.push_back(broker_cordon_record{b.node, true});
+  if (b.drained)
+    records.push_back(broker_drain_record{b.node, true});
+  if (b.absent_ms != 0)
+    records.push_back(broker_absence_record{b.node, b.absent_ms});
+}
+
 } // namespace
 
 std::vector<record> records_of(const metadata_image& image) {
@@ -55,22 +74,7 @@ std::vector<record> records_of(const metadata_image& image) {
     records.push_back(feature_level_record{feature, level});
   broker_epoch largest{0};
   image.for_each_broker([&](const broker& b) {
-    records.push_back(
-        register_broker_record{b.node, b.incarnation, b.epoch, b.endpoints, b.rack, b.fenced, b.served_epoch});
-    if (b.shutting_down)
-      records.push_back(shut_down_broker_record{b.node, b.epoch});
-    if (b.is_sick() && image.level() >= metadata_level::broker_sickness)
-      records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
-    else if (b.full)
-      records.push_back(broker_room_record{b.node, b.epoch, false});
-    if (b.directory_sickness != sickness{})
-      records.push_back(directory_sickness_record{b.node, b.epoch, b.directory_sickness});
-    if (b.cordoned)
-      records.push_back(broker_cordon_record{b.node, true});
-    if (b.drained)
-      records.push_back(broker_drain_record{b.node, true});
-    if (b.absent_ms != 0)
-      records.push_back(broker_absence_record{b.node, b.absent_ms});
+    append_broker(records, b, image.level());
     largest = std::max(largest, b.epoch);
   });
   if (image.last_broker_epoch() > largest)

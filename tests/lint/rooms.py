@@ -106,7 +106,7 @@ ROOMS = {
                        "runtime/schema_client", "runtime/security:http_client", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base", "runtime/replication:replica_messages"],
     "actors/testing": ["*"],
-    "cli": ["actors/security:declared_acls", "actors/operations", "runtime/directories", "actors/application:public",
+    "cli": ["actors/security:declared_acls", "actors/operations", "runtime/directories", "actors/application:public", "actors/application:committed_state",
             "actors/application:actor_wait", "actors/application:actor_windows", "actors/application:open_calls", "actors/application:open_windows",
             "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
