@@ -1,5 +1,6 @@
 #include "actors/operations/actor/actor_deletion.hpp"
 
+#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/permission_check.hpp"
