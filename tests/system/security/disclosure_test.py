@@ -31,7 +31,7 @@ name = "script"
 type = "lua"
 inputs = ["cards"]
 options.script = "function handle(record) error(record.key .. record.headers.card) end"
-options.database = "postgres://ada:SECRET@db/shop"
+options.settings.database = "postgres://ada:SECRET@db/shop"
 [[actor]]
 name = "timers"
 type = "lua"
@@ -71,6 +71,7 @@ class Site:
             "admin_listener": f"127.0.0.1:{process.free_port()}",
             "audit_log_file": self.audit,
             "allowed_urls": service.url,
+            "allow_scripts": "true",
             "log_level": "debug",
             "group_initial_rebalance_delay_ms": 0,
             **SMALL_INTERNAL_TOPICS,
@@ -202,15 +203,17 @@ def masked_secrets_are_compared_and_kept():
         for user in ("admin", "monitor"):
             check_contains(site.run(user, "plan", site.file).text, "No changes")
         site.write("changed7")
-        planned = site.run("admin", "plan", site.file, code=None).text
-        check_contains(planned, *(f"options.{key}: a hidden value changes" for key in ("url", "headers", "database")))
+        planned = site.run("monitor", "plan", site.file, code=None).text
+        check_contains(
+            planned, *(f"options.{key}: a hidden value changes" for key in ("url", "headers", "settings.database"))
+        )
         applied = site.run("admin", "apply", site.file, "--yes").text
         check_absent({"plan": planned, "apply": applied}, SECRET, "changed7")
 
         site.write("(hidden)")
         check_contains(site.run("admin", "apply", site.file, "--yes", code=1).text, "write the real value")
 
-        site.run("admin", "actor", "rename", "notify", "hook", "--yes")
+        site.run("admin", "actor", "rename", "notify", "hook")
         check_equal(last_secrets(), ("/hook?token=changed7-url", "changed7-two"), "the secrets after a rename")
 
 
