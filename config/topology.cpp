@@ -235,9 +235,17 @@ void take_topic(topology_reading& state, const toml::table& table, const topic_o
     state.topics.push_back(std::move(topic));
 }
 
+/// An empty list is allowed: it says that the file no longer declares any such entry.
+std::vector<const toml::table*> entries_of(topology_reading& state, std::string_view name, std::string_view under,
+                                           const toml::node& node) {
+  if (const auto* list = node.as_array(); list && list->empty())
+    return {};
+  return tables_of(state.found, state.source(), name, under, node);
+}
+
 void take_section(topology_reading& state, const section& reader, const toml::node& node, topology& into) {
   section_context context{state.found, state.source(), into};
-  auto entries = tables_of(state.found, state.source(), reader.name, "its keys", node);
+  auto entries = entries_of(state, reader.name, "its keys", node);
   if (entries.size() > reader.entries_max)
     return state.found.push_back({place_of(entries[reader.entries_max]->source(), state.source()),
                                   "too many " + std::string{reader.name} + "s, " + std::to_string(entries.size()),
@@ -271,7 +279,7 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
       if (row->name == "tls_directory")
         state.top.tls_directory = state.cluster.tls_directory;
     } else if (key.str() == "topic") {
-      for (auto* topic : tables_of(state.found, state.source(), "topic", "name = \"...\"", value))
+      for (auto* topic : entries_of(state, "topic", "name = \"...\"", value))
         if (!state.has_too_many_errors())
           take_topic(state, *topic, request.read_topic_option, into);
     } else if (auto* reader = find_section(key.str())) {

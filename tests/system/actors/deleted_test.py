@@ -51,7 +51,7 @@ def only_apply_undoes_a_deletion():
         running.wait(60)
         return output
 
-    run_node(folder / "first.log", "actor lost: created", 1, "apply", new, "--prune", "--yes")
+    run_node(folder / "first.log", "actor lost: created", 1, "apply", new, "--renamed-from", old, "--prune", "--yes")
     applied = run_node(folder / "second.log", "not created, because it was deleted", 6, "apply", old)
     check_contains(applied, "topic lost", "actor lost", "user lost")
 
