@@ -59,6 +59,10 @@ private:
       found_.times.lone_leap = leap;
     for (const auto& input : inputs)
       found_.ends.gauges[input].activity = activity[input.partition];
+    // A rescale cuts only the partitions of the replay topic that have a commit. Its stages do not await the others.
+    if (std::ranges::any_of(found_.cuts, [](const auto& one) { return !one.second.empty(); }))
+      std::erase_if(found_.cuts,
+                    [this](const auto& one) { return one.first.topic == actor_.replay_topic && one.second.empty(); });
   }
 
   void read_upstream() {

@@ -112,7 +112,7 @@ def an_actor_that_may_not_read_the_replay_topic_keeps_running_and_keeps_its_lett
     broker.run(*user, "--operation", "describe", "--topic", "*")
     broker.run(*user, "--operation", "read", "--topic", "old-in", "--group", "old")
     broker.run(*user, "--operation", "write", "--topic", "old-out", "--topic", "old-dead")
-    make_letters(broker, "old", STATELESS, 'principal = "User:old"')
+    make_letters(broker, "old", STATELESS, 'principal = "User:old"\nguarantee = "at-least-once"')
     check_contains(broker.refused("actor", "replay", "old", deadline_s=90), "User:old needs Read", "old-replay")
     broker.run("actor", "wait", "old", deadline_s=90)
     broker.run(*user, "--operation", "read", "--topic", "old-replay")
