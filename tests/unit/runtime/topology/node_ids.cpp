@@ -11,10 +11,11 @@ namespace {
 
 /// Brokers 1 to 4 run on the hosts a to d.
 struct four_machines {
-  desired_state desired{.has_all_nodes = true};
+  desired_state desired;
   cluster_state actual;
 
   four_machines() {
+    desired.has_all_nodes = true;
     for (std::int32_t id = 0; const char* host : {"a", "b", "c", "d"})
       actual.brokers[++id].addresses = {{host, 9092}};
   }
