@@ -72,12 +72,12 @@ CAF_TEST(a failing ask gets the error and does not block its instance) {
 CAF_TEST(an ask that a mistake in the definition blocks names it and so does the status) {
   bank cluster;
   CAF_CHECK(has_text(cluster.ask("ada", "gift"), "sends to a topic that is not among its outputs"));
-  CAF_CHECK(cluster.reports("topic 'in' is not among the actor's outputs"));
   worker::node_report report{.types = {"tested"}};
   for (const auto& one : cluster.instances("a"))
     report.instances.push_back(one);
   const auto problems = topology::actor_problems({report}, {{"a", cluster.actor}});
   CAF_CHECK(problems.size() == 1 && has_text(problems[0], "keeps failing"));
+  CAF_CHECK(has_text(problems.at(0), "topic 'in' is not among the actor's outputs"));
   CAF_CHECK(has_text(problems.at(0), "`troupe actor skip a`"));
 }
 
