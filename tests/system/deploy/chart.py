@@ -122,6 +122,18 @@ def a_topology_keeps_its_values_in_toml():
 
 
 @cases.case
+def a_secured_upgrade_revokes_even_without_entries():
+    def upgrade(values):
+        return helm.run("template", "troupe", helm.CHART, "--is-upgrade", values=values).out
+
+    secured = {"sasl": {"secretName": "admin"}}
+    files = helm.objects_of(upgrade(secured))["ConfigMap/troupe-topology"]["data"]
+    check_equal(tomllib.loads(files["topology.toml"]), {"topology_name": "helm-chart"}, "the file")
+    check_contains(files["topology.sh"], "--revoke")
+    check_equal("troupe-topology" in upgrade({}) + helm.render(secured), False, "a hook with nothing to revoke")
+
+
+@cases.case
 def acls_and_scripts_render_once_the_nodes_allow_them():
     for values in (
         {"topology": ACLS, "sasl": {"secretName": "admin"}},

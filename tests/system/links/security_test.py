@@ -77,7 +77,7 @@ def the_documented_permissions_are_enough(source, target, directory):
     process.wait_until(lambda: '"acl_principal":"User:bob"' in audit.read_text(), 30, "the audit of the copied ACL")
     file = directory.parent / "acls.toml"
     file.write_text('[[acl]]\nprincipal = "carol"\ntopic = "orders"\noperations = ["read"]\n')
-    check("delete" not in target.run("plan", file, "--prune").text, "the plan deletes what the link has copied")
+    check("delete" not in target.run("plan", file, "--prune").out, "the plan deletes what the link has copied")
     file.write_text(file.read_text().replace("carol", "bob"))
     target.run("apply", file)
     file.write_text("acl = []")
