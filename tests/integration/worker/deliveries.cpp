@@ -61,8 +61,8 @@ CAF_TEST(a replay writes nothing to the input and so also works for a compacted 
   const auto ends = cluster.admin.list_offsets("in", admin_client::latest).value();
   CAF_CHECK_EQUAL(operations::replay_dead_letters(cluster.admin, "a").value().records["in"], 5U);
   cluster.advance(15s);
-  CAF_CHECK_EQUAL(cluster.deliveries("bad"), 5);
   CAF_CHECK(cluster.admin.list_offsets("in", admin_client::latest).value() == ends);
+  CAF_CHECK_EQUAL(cluster.deliveries("bad"), 5);
 }
 
 CAF_TEST(nothing revives a deleted entity) {
