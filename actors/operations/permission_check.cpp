@@ -5,6 +5,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/committed_state.hpp"
 #include "runtime/metadata/permission_text.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/end_txn.hpp"
@@ -157,6 +158,12 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
     need_if(is_used && (change == actor_change::reset || owner != name), {op::create, on::topic, written});
     need_if(change == actor_change::rescale && !is_changelog, {op::create, on::topic, written});
     need_if(change == actor_change::rescale, {op::alter, on::topic, written});
+  }
+  if (const auto replays = metadata::owned_topic(name, metadata::topic_role::replay);
+      application_support::topic_if_any(admin, replays).value_or(std::nullopt)) {
+    need_if(change == actor_change::reset, {op::remove, on::topic, replays});
+    for (const auto operation : {op::create, op::write})
+      need_if(owner != name, {operation, on::topic, metadata::owned_topic(owner, metadata::topic_role::replay)});
   }
   for (const auto& input : target->actor.inputs)
     need_if(change == actor_change::rescale, {op::alter, on::topic, input});

@@ -100,10 +100,10 @@ std::int32_t actor_instances(const metadata::metadata_image& image, const metada
 /// Without an authorizer, a program's in-process clients share their keys with the other clients that do not log in.
 std::string idempotency_caller(const operation_context& context) {
   constexpr std::string_view default_native_principal = "User:native";
-  const auto& principal = context.environment.principal.name;
-  if (principal == default_native_principal && !permissions::are_enforced(context))
+  const auto& principal = context.environment.principal;
+  if (principal.is_internal || (principal.name == default_native_principal && !permissions::are_enforced(context)))
     return {};
-  return std::string{worker::caller_name(principal)};
+  return std::string{worker::caller_name(principal.name)};
 }
 
 operation_ptr start_actor_read(const operation_context& context, wire::read_actor_request& request) {
