@@ -12,7 +12,7 @@ struct topic;
 
 enum class topic_role : std::uint8_t { changelog, repartition, replay };
 
-constexpr std::array topic_roles{topic_role::changelog, topic_role::repartition, topic_role::replay};
+inline constexpr std::array topic_roles{topic_role::changelog, topic_role::repartition, topic_role::replay};
 
 /// The value is ACTOR/ROLE. The controller stores it only on the topic that owned_topic() names.
 constexpr std::string_view owner_key = "actor.owner";
