@@ -86,6 +86,25 @@ result<topology::file_ownership> without_record(const error& why, const reconcil
   return topology::file_ownership{};
 }
 
+/// Only the user knows whether a file has moved. If it has, a removal that went on would leave what the user has
+/// dropped, such as a login.
+void explain_namesakes(const topology::file_ownership& ownership, bool removes, reconciliation& made) {
+  const auto& paths = ownership.namesakes();
+  if (paths.empty())
+    return;
+  const auto larger = std::ranges::find_if(paths, [&](const auto& path) { return ownership.lacks_entry_of(path); });
+  const auto& path = larger == paths.end() ? paths.front() : *larger;
+  const auto is_error = removes && larger != paths.end();
+  auto& list = is_error ? made.problems : made.warnings;
+  list.push_back(
+      {{},
+       path + " has the same base name as this file, and declares some of the same resources",
+       "write topology_name = \"...\" at the top, which identifies this file in any folder; if it has moved, "
+       "apply it once with --renamed-from "
+           + path,
+       !is_error});
+}
+
 void explain_identity(const topology::file_ownership& ownership, const reconcile_options& options,
                       reconciliation& made) {
   const auto removes = options.prune || options.revokes;
@@ -98,15 +117,7 @@ void explain_identity(const topology::file_ownership& ownership, const reconcile
   }
   for (const auto& name : ownership.predecessors())
     made.warnings.push_back({{}, "this file takes over what was applied as " + name, {}, true});
-  for (const auto& path : ownership.namesakes()) {
-    const auto is_error = removes && ownership.is_new();
-    auto& list = is_error ? made.problems : made.warnings;
-    list.push_back({{},
-                    path + " has the same base name as this file, and declares some of the same resources",
-                    "if it is this file, apply once with --renamed-from " + path
-                        + "; a topology_name at the top identifies a file in any folder",
-                    !is_error});
-  }
+  explain_namesakes(ownership, removes, made);
   if (options.prune && ownership.is_new() && ownership.namesakes().empty())
     made.warnings.push_back({{},
                              "this file has not been applied under its current name, so --prune deletes nothing",

@@ -23,10 +23,6 @@ bool has_base_name_of(const std::string& absolute_path, const std::string& owner
   return owner.ends_with(absolute_path.substr(absolute_path.rfind('/')));
 }
 
-bool is_access_entry(const std::string& entry) {
-  return entry.starts_with("user ") || entry.starts_with("acl ") || entry.starts_with("quota ");
-}
-
 } // namespace
 
 file_ownership::file_ownership(metadata::owners_by_entry recorded, const file_identity& file,
@@ -44,7 +40,7 @@ file_ownership file_ownership::for_apply(metadata::owners_by_entry recorded, con
     return made;
   made.take_over(file.former_name);
   if (file.name.empty())
-    made.examine_namesakes(file.path);
+    made.find_namesakes(file.path);
   else
     made.take_over(file.path);
   for (const auto& entry : made.declared_)
@@ -75,29 +71,17 @@ void file_ownership::take_over(const std::string& name) {
   is_new_ = false;
 }
 
-void file_ownership::examine_namesakes(const std::string& path) {
-  std::set<std::string> candidates;
-  for (const auto& [entry, owners] : planned_)
-    for (const auto& other : owners)
-      if (other != owner_ && has_base_name_of(path, other) && declared_.contains(entry))
-        candidates.insert(other);
-  for (const auto& other : candidates) {
-    const auto other_path = other.substr(metadata::file_owner_prefix.size());
-    if (is_earlier_location(entries_of(other)))
-      take_over(other_path);
-    else
-      namesakes_.push_back(other_path);
-  }
+void file_ownership::find_namesakes(const std::string& path) {
+  std::set<std::string> paths;
+  for (const auto& entry : declared_)
+    for (const auto& other : owners_of(entry))
+      if (other != owner_ && has_base_name_of(path, other))
+        paths.insert(other.substr(metadata::file_owner_prefix.size()));
+  namesakes_.assign(paths.begin(), paths.end());
 }
 
-/// A file of the same base name is this one in another folder if this one declares all of its entries. A file that is
-/// new at its path may instead lack some users, ACLs and quotas, if it adds nothing. So a wrong match never costs data.
-bool file_ownership::is_earlier_location(const std::set<std::string>& entries) const {
-  if (std::ranges::includes(declared_, entries))
-    return true;
-  const auto keeps_data = std::ranges::all_of(
-      entries, [this](const std::string& entry) { return declared_.contains(entry) || is_access_entry(entry); });
-  return is_new_ && keeps_data && std::ranges::includes(entries, declared_);
+bool file_ownership::lacks_entry_of(const std::string& other) const {
+  return !std::ranges::includes(declared_, entries_of(metadata::file_owner(other)));
 }
 
 const metadata::owner_set& file_ownership::owners_of(const std::string& entry) const {

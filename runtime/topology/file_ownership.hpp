@@ -20,7 +20,7 @@ public:
   file_ownership() = default;
 
   /// The file becomes an owner of every entry in `declared`. It takes over the entries that are recorded for its former
-  /// name, for its own path, and for an earlier location (see is_earlier_location).
+  /// name or for its own path, and no others.
   static file_ownership for_apply(metadata::owners_by_entry recorded, const file_identity& file,
                                   std::set<std::string> declared);
   /// A starting node may have an outdated copy of a file. So it takes over nothing, and leaves an entry to a
@@ -37,6 +37,8 @@ public:
   const std::vector<std::string>& predecessors() const { return predecessors_; }
   /// The paths of other files with the same base name and some common entries. One of them may be this file.
   const std::vector<std::string>& namesakes() const { return namesakes_; }
+  /// Whether the file of that name or path has an entry that this file does not declare.
+  bool lacks_entry_of(const std::string& other) const;
 
   /// With the changes so far.
   const metadata::owner_set& owners_of(const std::string& entry) const;
@@ -68,8 +70,7 @@ private:
   file_ownership(metadata::owners_by_entry recorded, const file_identity& file, std::set<std::string> declared);
 
   void take_over(const std::string& name);
-  void examine_namesakes(const std::string& path);
-  bool is_earlier_location(const std::set<std::string>& entries) const;
+  void find_namesakes(const std::string& path);
 
   bool is_recorded_ = false;
   bool is_new_ = true;

@@ -88,12 +88,14 @@ def an_entry_stays_while_another_file_declares_or_uses_it():
 
 
 @cases.case
-def a_file_is_recognized_in_another_folder_and_told_from_a_namesake():
+def a_file_in_another_folder_is_another_file_until_the_user_says_otherwise():
     with secured() as broker:
         apply(broker, "a/app.toml", topics("pay") + access("ada") + access("bob"))
         apply(broker, "b/app.toml", topics("orders") + access("web"), "--prune")
         check_access(broker, "ada", "bob", "web")
-        apply(broker, "c/app.toml", topics("pay") + access("ada"), "--prune")
+        moved, first = topics("pay") + access("ada"), broker.folder / "a/app.toml"
+        check_contains(apply(broker, "c/app.toml", moved, "--prune", code=2).err, f"--renamed-from {first}")
+        apply(broker, "c/app.toml", moved, "--prune", "--renamed-from", first)
         check_access(broker, "ada", "web")
         replaced = topics("pay") + access("eve")
         former = broker.folder / "c/app.toml"

@@ -47,9 +47,12 @@ CAF_TEST(the last of two files drops a shared entry) {
   CAF_CHECK(apply({.name = "two"}, {}).dropped("user") == texts{"ada"});
 }
 
-CAF_TEST(a file in another folder drops its users) {
-  apply({.path = "/a/hr.toml"}, {"user ada", "topic pay"});
-  CAF_CHECK(apply({.path = "/b/hr.toml"}, {"topic pay"}).dropped("user") == texts{"ada"});
+CAF_TEST(a file in another folder takes nothing over) {
+  apply({.path = "/a/app.toml"}, {"user ada", "topic pay"});
+  CAF_CHECK(!apply({.path = "/b/app.toml"}, {"user ada", "topic pay", "topic own"}).lacks_entry_of("/a/app.toml"));
+  const auto smaller = apply({.path = "/b/app.toml"}, {"topic own"});
+  CAF_CHECK(smaller.dropped("user").empty() && smaller.dropped("topic").empty());
+  CAF_CHECK(smaller.lacks_entry_of("/a/app.toml"));
 }
 
 CAF_TEST(an equal base name never drops data) {
