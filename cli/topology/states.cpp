@@ -5,6 +5,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "cli/topology/own_types.hpp"
 #include "config/node/broker_settings.hpp"
 #include "config/node/listener.hpp"
@@ -201,6 +202,21 @@ struct cluster_state_reader {
     return {};
   }
 
+  /// A user who may not look at a changelog gets the cautious plan, which counts it as the actor's state.
+  result<void> read_changelog_owners() {
+    for (const auto& [name, declared] : desired.actors) {
+      const auto changelog = state.topics.find(metadata::changelog_topic(name));
+      const auto existing = state.actors.find(name);
+      if (changelog == state.topics.end() || (existing != state.actors.end() && existing->second == declared))
+        continue;
+      const auto standing = operations::standing_of(admin, declared, metadata::topic_role::changelog);
+      if (!standing && standing.error() != errc::permission_denied)
+        return fail(standing.error().code, standing.error().detail);
+      changelog->second.is_foreign = standing && standing->is == operations::topic_standing::kind::foreign;
+    }
+    return {};
+  }
+
   result<void> read_groups() {
     if (std::ranges::all_of(desired.actors, [&](auto& actor) { return state.actors.contains(actor.first); }))
       return {};
@@ -266,6 +282,7 @@ result<topology::cluster_state> read_cluster_state(admin_client& admin, const to
                                  {scope >= placement, &reader::read_balancer},
                                  {scope == additive || scope == everything, &reader::read_topic_configs},
                                  {scope != missing || !desired.actors.empty(), &reader::read_actors},
+                                 {scope == everything, &reader::read_changelog_owners},
                                  {scope != placement, &reader::read_groups},
                                  {scope == everything, &reader::read_workers},
                                  {scope == everything && !desired.nodes.empty(), &reader::read_quorum}})

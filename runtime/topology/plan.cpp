@@ -162,7 +162,8 @@ private:
 
   /// Sizes are not known while a cluster starts, so a changelog counts even if it is empty.
   bool has_state(const metadata::actor_definition& actor) const {
-    return !actor.is_queue() && actual_.topics.contains(metadata::changelog_topic(actor.name));
+    const auto changelog = actual_.topics.find(metadata::changelog_topic(actor.name));
+    return !actor.is_queue() && changelog != actual_.topics.end() && !changelog->second.is_foreign;
   }
 
   /// Whether the plan takes its state along to new instances.

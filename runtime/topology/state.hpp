@@ -74,6 +74,8 @@ struct topic_state {
   config_map defaults = {};
   bool has_link = false;  ///< a link mirrors it or has promoted it, so it is never pruned
   bool is_mirror = false; ///< its partitions and configs follow the link's source
+  /// It is named like the changelog of an actor that the file adds or changes, but is not that actor's.
+  bool is_foreign = false;
 };
 
 struct broker_state {

@@ -57,6 +57,19 @@ def the_owner_outlasts_changes_of_configs_a_reset_and_a_rename():
 
 
 @cases.case
+def a_plan_does_not_take_a_users_topic_for_an_actors_state():
+    with started() as broker:
+        broker.produce(broker.create_topic("copier-changelog", 4), ["mine"])
+        file = broker.folder / "copier.toml"
+        file.write_text(
+            'topic = [{name = "orders", partitions = 1}, {name = "copies"}]\n'
+            'actor = [{name = "copier", type = "copy", inputs = ["orders"], outputs = ["copies"]}]'
+        )
+        check_equal("DISCARDS" in broker.run("apply", file).out, False, "a warning of discarded state")
+        check_equal(broker.values("copier-changelog"), ["mine"], "the user's topic")
+
+
+@cases.case
 def an_actor_adopts_an_unwritten_topic_and_waits_for_any_other():
     with started() as broker:
         broker.create_topic("totals-repartition", 2)
