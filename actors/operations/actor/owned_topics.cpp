@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/topic_references.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 
@@ -157,8 +158,10 @@ result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::strin
   if (!allowed && allowed.error() == errc::invalid_config)
     allowed = check_commits_for_adoption(admin, plan);
   else if (!allowed && allowed.error() == errc::permission_denied)
-    allowed.error().detail =
-        "permission denied: this needs AlterConfigs, Read, Write and Delete on topic '" + topic + "'";
+    allowed = check_permissions(admin, {{acl_operation::alter_configs, acl_resource::topic, topic},
+                                        {acl_operation::read, acl_resource::topic, topic},
+                                        {acl_operation::write, acl_resource::topic, topic},
+                                        {acl_operation::remove, acl_resource::topic, topic}});
   return allowed.map([&] { return plan; });
 }
 

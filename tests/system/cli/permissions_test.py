@@ -41,6 +41,7 @@ CLUSTER_CHANGES = [
     "cluster unregister 2",
 ]
 ACTOR_CHANGES = [
+    "actor adopt later later-changelog --yes",
     "actor close-windows sums",
     "actor skip calls --topic jobs --partition 0 --offset 1",
     "actor replay sums",
@@ -173,6 +174,7 @@ def the_permissions_that_a_dry_run_names_are_enough(_):
         broker.run("actor", "pause", "calls")
         expect(lambda: "Empty" in broker.run("group", "describe", "calls").out, True, "the pause")
         broker.produce("jobs", ["to skip"])
+        broker.create_topic("later-changelog")
         broker.run("group", "reset-offsets", "queue", "--queue", "-t", "jobs", "--to", 0)
         broker.run("group", "config", "queue", "-c", "errors.deadletterqueue.topic.name=dead")
         broker.run(*"acl add --user * --cluster --operation alter".split())
