@@ -162,7 +162,7 @@ void append_json(const shown_record& record, std::string& out) {
     set_bytes(entry, "value", header.value);
     return entry;
   });
-  out += to_line(std::move(line));
+  out += to_line(line);
   out.insert(out.size() - std::string_view{"}\n"}.size(), decoded_members);
 }
 

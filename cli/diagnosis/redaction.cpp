@@ -41,7 +41,7 @@ std::string redacted_line(std::string_view line) {
   if (!value.is_object())
     return redacted_text(std::string{line});
   redact_json(value, {});
-  return dump(std::move(value));
+  return dump(value);
 }
 
 } // namespace

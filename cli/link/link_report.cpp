@@ -28,7 +28,7 @@ void print_link_result(const link_arguments& arguments, const streams& to, std::
   json line{{"name", arguments.name}, {"action", action}, {"done", is_done}};
   line.update(more);
   if (arguments.is_json)
-    to.out << to_line(std::move(line));
+    to.out << to_line(line);
   else if (!text.empty())
     to.out << printable(text) << '\n';
 }

@@ -40,7 +40,7 @@ int carry_out(const recover_arguments& arguments, const streams& to, const Plan&
     auto line = plan_as_json(plan);
     line.update({{"done", is_wanted}, {"changed", is_wanted && !plan.is_done}, {"next_steps", steps}});
     line.update(changes_as_json(changes));
-    to.out << to_line(std::move(line));
+    to.out << to_line(line);
   } else if (is_wanted) {
     to.out << (plan.is_done ? "This has been done already." : "Done.") << " Next steps:\n";
     for (std::size_t i = 0; i < steps.size(); ++i)

@@ -40,7 +40,7 @@ void print_actor_value(const actor_call_arguments& arguments, const streams& to,
     auto line = json::object();
     set_bytes(line, "key", key);
     set_bytes(line, name, value);
-    to.out << to_line(std::move(line));
+    to.out << to_line(line);
   } else {
     to.out << (arguments.key ? "" : printable(key) + '\t') << printable(value) << '\n';
   }
@@ -82,7 +82,7 @@ result<std::size_t> print_open_windows(const actor_call_arguments& arguments, co
     set_bytes(line, "key", window.key);
     set_bytes(line, "value", window.value);
     if (arguments.is_json)
-      to.out << to_line(std::move(line));
+      to.out << to_line(line);
     else
       to.out << printable(window.key) << '\t' << operations::utc_text(timestamp_ms{window.start_ms}) << '\t'
              << operations::utc_text(timestamp_ms{window.end_ms}) << '\t' << printable(window.value) << '\n';

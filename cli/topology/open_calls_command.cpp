@@ -69,7 +69,7 @@ void print_calls(const std::vector<application_support::listed_call>& calls, con
       if (shows_records && row.task == builtin::post_task)
         add_posted_record(line, row.argument);
       set_bytes(line, "argument", row.argument);
-      to.out << to_line(std::move(line));
+      to.out << to_line(line);
     } else {
       table.row({id, key, row.task, seconds(now_ms - row.made_ms), seconds(row.deadline_ms - now_ms),
                  std::to_string(row.failed_attempts), row.error.empty() ? "-" : row.error});

@@ -182,7 +182,7 @@ result<void> write_sample(const try_arguments& arguments, const std::vector<samp
 std::string tried_entry_line(json line, const local_topology::entry& entry) {
   set_bytes(line, "key", entry.key);
   set_bytes(line, "value", entry.value);
-  return to_line(std::move(line));
+  return to_line(line);
 }
 
 void print_tried_entries(const std::string& kind, const std::string& name,
