@@ -1,6 +1,7 @@
 #define CAF_SUITE proposal_desk
 #include "caf/test/unit_test.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/partition/manager/proposal_desk.hpp"
 
 using namespace troupe;
