@@ -52,7 +52,7 @@ int run_marked_as_dry(const invocation& chosen, const streams& to) {
   const auto code = chosen({printed, to.err});
   for (std::string line; std::getline(printed, line); to.out << line << '\n')
     if (auto object = json::parse(line, nullptr, false); object.is_object() && object.emplace("dry_run", true).second)
-      line = dump(std::move(object));
+      line = dump(object);
   return code;
 }
 

@@ -312,6 +312,8 @@ const std::vector<refusals> free_options{
     {{"config", "show"}, "--data", {}},
     {{"config", "check"}, "--config", {}},
     {{"config", "check"}, "--overlay", {}},
+    {{"plan"}, "--renamed-from", {}},
+    {{"apply"}, "--renamed-from", {}},
     {{"actor", "skip"}, "--topic", {}},
     {{"try"}, "--topic", {}},
     {{"try"}, "--table", {}},

@@ -137,7 +137,7 @@ CAF_TEST(common slips name their fix) {
                   "write host = \"localhost\" and listen = \"localhost:1\"");
   CAF_CHECK_EQUAL(hints_for("[[listeners]]\nhost = '[::1]:1'"), "write host = \"::1\" and set 'port'");
   CAF_CHECK_EQUAL(hints_for("listen = '127.0.0.1:1'\n[[node]]"), "write it under a [[node]]");
-  CAF_CHECK_EQUAL(hints_for("\xFF\xFEn"), "save it as UTF-8");
+  CAF_CHECK_EQUAL(hints_for(std::string{"\xFF\xFEn\0", 4}), "it contains a NUL byte, as UTF-16 does; save it as UTF-8");
   auto from_windows = first_node("\xEF\xBB\xBFlisten = '127.0.0.1:30092'\r\n");
   CAF_CHECK_EQUAL(from_windows.listeners.at(0).port, 30092);
 }

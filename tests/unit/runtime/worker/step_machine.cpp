@@ -31,6 +31,7 @@ struct scripted {
     for (step.result.handled = 0; step.result.handled < handled; ++step.result.handled)
       step.cursor->advance();
     step.result.has_flush = has_flush;
+    step.result.verdict = step.request.verdict;
     machine.returned(std::exchange(step, {}), seen.now_ms);
     return effects();
   }

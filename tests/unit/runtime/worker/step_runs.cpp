@@ -226,6 +226,7 @@ private:
     else if (step.request.what == step_kind::flush)
       std::ranges::copy(std::exchange(now_.buffered, {}), std::back_inserter(now_.sent));
     step.result.has_flush = has_flush_;
+    step.result.verdict = step.request.verdict;
     step.result.has_outputs = !now_.sent.empty();
     step.result.has_store_changes = mode_ == run_mode::instance && now_.store != cluster_.store;
     now_.machine->returned(std::move(step), now_ms_);

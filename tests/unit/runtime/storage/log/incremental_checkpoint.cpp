@@ -340,6 +340,7 @@ CAF_TEST(recovery keeps an old format and the next checkpoint changes it) {
     s.directory.segments->request_checkpoint();
     CAF_REQUIRE(s.directory.segments->write_checkpoint());
     CAF_CHECK(version_of(first_file) == 5 && version_of(second_file) == 5);
+    s.directory = {}; // releases its lock
     CAF_CHECK(s.findings().empty());
   }
 }
