@@ -295,7 +295,7 @@ CAF_TEST(it asks every second only for a producer or a pattern or a missing topi
 
 CAF_TEST(inside a node it asks when its own topics change) {
   const auto watch = std::make_shared<metadata_watch>();
-  start({{"one", 1}}, {.options = {.metadata_max_age_ms = 30'000}, .watch = watch});
+  start({{"one", 1}}, {.options = {.metadata_max_age_ms = 30'000}, .servers = {}, .watch = watch});
   view_ptr view;
   const auto viewer = view_into(view, topic_scope::only("orders"), true);
   serve(90s);

@@ -24,7 +24,7 @@ UNCHANGING = set(
 ELSEWHERE = (
     "!bootstrap, !recover, !restore, !log set-aside, !link repair, !link failback, !tier attach, !tier clean, !tier own, "
     "!tier repair, tier copy, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay, group replay, "
-    "!cluster refill, !actor cancel, !actor delete, user reset-password"
+    "!cluster refill, !actor cancel, !actor delete, !actor adopt, user reset-password"
 ).split(", ")
 ROUTES_ELSEWHERE = {"letters/replay", "letters/skip", "actors/skip"}  # see node/console_failures_test.py
 

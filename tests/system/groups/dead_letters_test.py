@@ -198,21 +198,14 @@ def a_mirror_takes_letters_once_it_is_promoted(broker: node.Broker) -> None:
 
 
 @cases.background
-def an_upgraded_group_keeps_whole_records(broker: node.Broker) -> None:
+def an_upgraded_group_keeps_whole_records(_: node.Broker) -> None:
     needs_troupe()
     old = released.deployment("single-stopped", released.unpack("single-stopped", released.THIRD), released.THIRD)
     old.binary = node.BINARY  # the fixture's actor need not run
     with old:
         member = job(old, "older", old.create_topic("dlq.older"))
-        for resource, name, key in [
-            (GROUP_RESOURCE, "older", COPY),
-            (wire.TOPIC_RESOURCE, "dlq.older", ENABLE),
-            (wire.BROKER_RESOURCE, "", CREATE),
-        ]:
-            error, message = member.connection.set_config(resource, name, key, "true")
-            check(error == 40 and "troupe cluster upgrade" in message, f"{key}: {message}")
-        link = linked.Link(old, "newer").create(broker, broker.create_topic("dlq.newer", configs={ENABLE: "true"}))
-        link.catch_up().until(lambda status: f"{ENABLE} is not copied yet" in str(status))
+        error, message = member.connection.set_config(GROUP_RESOURCE, "older", COPY, "true")
+        check(error == 40 and "troupe cluster upgrade" in message, f"{COPY} at share.version 1: {message}")
         old.command("cluster", "upgrade")
         configure(old, wire.TOPIC_RESOURCE, "dlq.older", ENABLE, "true")
         fail(member)

@@ -224,13 +224,8 @@ def every_replica_describes_its_producers(broker):
 
 
 @cases.case
-def data_of_the_first_release_needs_the_upgrade(_):
+def data_of_the_first_release_takes_transactions_without_finalizing(_):
     with released.restore("single-stopped") as old:
-        with old.connect() as connection:
-            r = connection.call(wire.FIND_COORDINATOR, 1, wire.string("id") + b"\1")
-        _, error, message = r.number("i"), r.number("h"), r.string()
-        check(error == 35 and "troupe cluster upgrade" in message, f"error {error}: {message}")
-        old.command("cluster", "upgrade")
         Producer(old, old.create_topic("transactional")).run(False, True)
         await_read(old, "transactional", (4, 4, [0], [0, 1, 2, 3]))
 

@@ -74,11 +74,23 @@ def kills(name, release, seed):
     return "killed " + "; ".join(moments)
 
 
+def await_living_leaders(brokers):
+    """A lost node leads its partitions until the controller has fenced it."""
+    living = {one.node_id for one in brokers.members}
+
+    def leaders():
+        topics = brokers.members[0].command("topic", "describe", code=None)
+        return {partition.get("leader") for topic in topics for partition in topic["partitions"]}
+
+    process.wait_until(lambda: set() < leaders() <= living, 60, "leaders on the living nodes", step_s=0.2)
+
+
 def lost_node(name, release, seed):
     """Two nodes migrate and serve. The third returns later, and then stands in for one of them."""
     with unpacked(name, release) as brokers:
         lost = brokers.members.pop(seed % 3)
-        written = check_whole(brokers.start(), name, release)
+        await_living_leaders(brokers.start())
+        written = check_whole(brokers, name, release)
         check_equal(released.stored_level(lost), released.LEVELS[release], "metadata.version of the lost node")
         brokers.members.append(lost.launch())
         process.wait_until(lost.answers, 60, "the first response of the lost node")
