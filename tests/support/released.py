@@ -13,6 +13,7 @@ import node
 import process
 import wire
 from commands import run
+from group_wire import read_size
 from report import check_equal, expect
 from schema_registry import Registry
 
@@ -154,9 +155,22 @@ def stored_level(one):
 
 
 def feature_levels(broker):
-    """The finalized level of each feature. All nodes must be running."""
-    (plan,) = nodes_of(broker)[0].command("cluster", "upgrade", "--dry-run")
-    return {feature["name"]: feature["from"] for feature in plan["features"]}
+    """The finalized level of each feature, as the first node reports it."""
+    request = flexible_wire.request({"client": str, "version": str}, {"client": "tests", "version": "1"})
+    with nodes_of(broker)[0].connect(60) as c:
+        reader = c.call(wire.API_VERSIONS, 3, request)
+    check_equal(reader.number("h"), 0, "error of ApiVersions")
+    flexible_wire.decode([{"key": "h", "min": "h", "max": "h"}], reader)
+    reader.number("i")  # throttle_ms
+    supported_tag, finalized_tag, levels = 0, 2, {}
+    for _ in range(reader.number("B")):
+        tag, size = reader.number("B"), read_size(reader) + 1
+        if tag not in (supported_tag, finalized_tag):
+            reader.take(size)
+            continue
+        for feature in flexible_wire.decode([{"name": str, "first": "h", "second": "h"}], reader):
+            levels[feature["name"]] = feature["first"] if tag == finalized_tag else 0
+    return levels
 
 
 def raise_features(broker, levels):
