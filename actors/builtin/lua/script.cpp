@@ -214,7 +214,7 @@ int script::read_state(lua_State* vm) {
   if (const auto* stored = detail::entity_rows::of(in).find(call_.key)) {
     reader_.read(*stored, other_document_);
     if (other_document_.type < json::kind::array)
-      detail::reject_use(in, "the stored state of key '" + std::string{call_.key} + "' is not a JSON object or array");
+      detail::reject_use(in, "the stored state of this key is not a JSON object or array");
     fill_table(vm, other_document_);
   } else {
     lua_pushnil(vm);

@@ -58,16 +58,22 @@ void require_backend(worker::state_store& stores) {
     worker::throw_instance_fault<std::runtime_error>(stores, problem->message());
 }
 
+/// Like detail::reject_use(), for a text with something that the handler may have taken from its record. Users who may
+/// not read that record see only `summary`.
+template <class Exception = std::logic_error>
+[[noreturn]] void reject_quoting(worker::call_state& state, std::string summary, const std::string& why) {
+  state.stores.note_fault({.error = why, .summary = std::move(summary)});
+  throw Exception{why};
+}
+
 void require_output(worker::call_state& state, std::string_view topic) {
   const auto& outputs = state.settings.definition.outputs;
   if (outputs.empty()) {
     if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
       throw std::invalid_argument{problem.message()};
   } else if (std::ranges::find(outputs, topic) == outputs.end()) {
-    // The handler may have taken the name from its record.
-    const auto why = "topic '" + std::string{topic} + "' is not among the actor's outputs";
-    state.stores.note_fault({.error = why, .summary = "the handler sends to a topic that is not among its outputs"});
-    throw std::invalid_argument{why};
+    reject_quoting<std::invalid_argument>(state, "the handler sends to a topic that is not among its outputs",
+                                          "topic '" + std::string{topic} + "' is not among the actor's outputs");
   }
 }
 
@@ -220,8 +226,8 @@ void context::require_stores() const {
 worker::state_table& context::store_table(std::string_view name) {
   require_stores();
   if (name.find(worker::state_name_separator) != std::string_view::npos)
-    worker::throw_instance_fault<std::invalid_argument>(state_->stores,
-                                                        "the store name '" + std::string{name} + "' contains '/'");
+    reject_quoting<std::invalid_argument>(*state_, "the name of a store contains '/'",
+                                          "the store name '" + std::string{name} + "' contains '/'");
   return state_->stores.table(name);
 }
 
@@ -231,7 +237,8 @@ detail::byte_table context::shared(std::string_view topic) {
   for (const auto& one : state_->settings.tables)
     if (one->topic() == topic)
       return {*one, *state_};
-  detail::reject_use(*this, "topic '" + printable(topic) + "' is not among the actor's tables");
+  reject_quoting(*state_, "the handler looks up a topic that is not among the actor's tables",
+                 "topic '" + printable(topic) + "' is not among the actor's tables");
 }
 
 std::optional<std::string> detail::byte_table::find(std::string_view key) const {
@@ -279,8 +286,10 @@ bool context::has_dead_letter_topic() const { return !state_->settings.definitio
 void context::dead_letter(const outgoing_message& record, std::string_view error, std::string_view origin_topic) {
   require_turn();
   const auto& actor = state_->settings.definition;
-  if (!has_dead_letter_topic())
-    detail::reject_use(*this, "the actor needs a dead_letter_topic for a record that has failed: " + printable(error));
+  if (!has_dead_letter_topic()) {
+    const std::string need = "the actor needs a dead_letter_topic for a record that has failed";
+    reject_quoting(*state_, need, need + ": " + printable(error));
+  }
   if (origin_topic.empty() && !actor.inputs.empty())
     origin_topic = actor.inputs.front();
   outgoing_message letter{record.key, record.value, record.headers};
@@ -298,7 +307,8 @@ std::string context::input_of(std::string_view actor) const {
     detail::reject_use(*this, "only an [[actor]] can tell another one: send() to its input instead");
   auto topic = state_->settings.actors->input_of(actor);
   if (!topic)
-    detail::reject_use(*this, "cannot tell actor '" + printable(actor) + "': it does not exist or has no input");
+    reject_quoting(*state_, "the handler tells an actor that does not exist or has no input",
+                   "cannot tell actor '" + printable(actor) + "': it does not exist or has no input");
   return *topic;
 }
 

@@ -17,7 +17,7 @@ from report import Cases, check, check_contains, check_equal, expect, main
 cases = Cases("disclosure")
 PASSWORD = "a-long-password"
 RECORD, SECRET = "card4111", "sesame42"
-ACTORS = ("totals", "script", "timers", "notify", "parser")
+ACTORS = ("totals", "script", "timers", "notify", "parser", "teller", "looker", "refused")
 
 FILE = """
 topic = [{name = "cards"}, {name = "failed"}, {name = "out"}]
@@ -45,6 +45,21 @@ inputs = ["cards"]
 outputs = ["out"]
 dead_letter_topic = "failed"
 options.parse = '^(?P<number>[0-9]+)$'
+[[actor]]
+name = "teller"
+type = "lua"
+inputs = ["cards"]
+options.script = "function handle(record) troupe.tell(record.key, 'key', 'value') end"
+[[actor]]
+name = "looker"
+type = "lua"
+inputs = ["cards"]
+options.script = "function handle(record) troupe.lookup(record.key, 'key') end"
+[[actor]]
+name = "refused"
+type = "http"
+inputs = ["cards"]
+options.url = "URL/refuse"
 [[actor]]
 name = "notify"
 type = "http"
@@ -166,6 +181,8 @@ def check_absent(outputs, *markers):
 
 
 def echo(request):
+    if request.path == "/refuse":
+        return 400, {}, request.body
     return 503, {}, f"{request.body} {request.path} {request.headers['Authorization']} {request.headers['X-Plain']}"
 
 
