@@ -60,8 +60,8 @@ void broker_registration_state::speak() {
   case phase::serving:
   case phase::leaving:
     note_beat();
-    ask(metadata::broker_heartbeat{settings_.broker.node, epoch_, version_,
-                                   !can_serve_ || settings_.health->is_stale, phase_ == phase::leaving});
+    ask(metadata::broker_heartbeat{settings_.broker.node, epoch_, version_, !can_serve_ || settings_.health->is_stale,
+                                   phase_ == phase::leaving});
     speak_later(phase_ == phase::leaving ? leaving_interval : settings_.heartbeat_interval);
     break;
   case phase::ended:
