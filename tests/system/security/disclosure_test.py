@@ -209,11 +209,14 @@ def only_readers_see_record_text_and_no_user_sees_secrets():
 
 @cases.case
 def masked_secrets_are_compared_and_kept():
+    def hooks():
+        return [request for request in service.requests if request.path.startswith("/hook")]
+
     def last_secrets():
-        count = len(service.requests)
+        count = len(hooks())
         site.send_record()
-        process.wait_until(lambda: len(service.requests) > count, 60, "a request")
-        request = service.requests[-1]
+        process.wait_until(lambda: len(hooks()) > count, 60, "a request")
+        request = hooks()[-1]
         return request.path, request.headers["X-Plain"]
 
     with Service(lambda _: (200, {}, "")) as service, Site(service) as site:
