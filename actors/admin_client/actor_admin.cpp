@@ -195,6 +195,21 @@ result<void> alter_actor(admin_client& admin, const std::string& name, const adm
       .and_then([](auto&& verdict) { return verdict.to_result(); });
 }
 
+namespace {
+
+/// A later actor of this name reads the originals of these letters itself, so its replays begin after them. The offsets
+/// of the group NAME-replay do not expire. A deletion needs no permission for this, so a failure is ignored.
+void retire_dead_letters(admin_client& admin, const metadata::actor_definition& actor) {
+  if (actor.is_queue() || actor.dead_letter_topic.empty())
+    return;
+  auto ends =
+      admin.list_offsets(actor.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{});
+  if (std::erase_if(ends, [](const auto& one) { return one.second == offset{0}; }); !ends.empty())
+    (void)admin.commit_offsets(actor.name + "-replay", {{actor.dead_letter_topic, ends}});
+}
+
+} // namespace
+
 result<void> delete_actor(admin_client& admin, const std::string& name) {
   // A paused actor leaves its group.
   if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}}); !paused)
@@ -207,6 +222,7 @@ result<void> delete_actor(admin_client& admin, const std::string& name) {
       return deleted;
   if (auto deleted = delete_group_once_empty(admin, name); !deleted)
     return deleted;
+  retire_dead_letters(admin, *actor);
   return delete_actor_definition(admin, name);
 }
 

@@ -4,6 +4,7 @@
 #include "actors/admin_client/routing.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "runtime/metadata/permission_text.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/wire/describe_cluster.hpp"
@@ -159,10 +160,12 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
     need_if(change == actor_change::rescale && !is_changelog, {op::create, on::topic, written});
     need_if(change == actor_change::rescale, {op::alter, on::topic, written});
   }
-  if (const auto replays = metadata::owned_topic(name, metadata::topic_role::replay);
-      application_support::topic_if_any(admin, replays).value_or(std::nullopt)) {
-    need_if(change == actor_change::reset, {op::remove, on::topic, replays});
-    for (const auto operation : {op::create, op::write})
+  if ((change == actor_change::reset || owner != name)
+      && standing_of(admin, target->actor, metadata::topic_role::replay).value_or(topic_standing{}).is_actors()) {
+    const auto replays = metadata::owned_topic(name, metadata::topic_role::replay);
+    needed.push_back({op::remove, on::topic, replays});
+    need_if(owner != name, {op::read, on::topic, replays});
+    for (const auto operation : {op::create, op::write, op::read})
       need_if(owner != name, {operation, on::topic, metadata::owned_topic(owner, metadata::topic_role::replay)});
   }
   for (const auto& input : target->actor.inputs)

@@ -148,7 +148,7 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
       to.out << to_line(json{{"name", arguments.name}, {"topic", topic}, {"records", count}, {"changed", !only_shows}});
     else
       to.out << "actor " << arguments.name << (only_shows ? ": would send " : ": sent ") << count
-             << (count == 1 ? " dead letter" : " dead letters") << " back to " << topic << '\n';
+             << (count == 1 ? " dead letter" : " dead letters") << " from " << topic << " back to the actor" << '\n';
   if (done->records.empty() && done->refused == 0)
     to.err << "actor " << arguments.name << " has no new dead letters to send back\n";
   if (done->asks > 0)
@@ -178,8 +178,8 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
                                     "  troupe actor rename bank accounts\n", rename_actor_state);
   auto replay = add_listing_command(
       actor, chosen, "replay",
-      "Send an actor's dead letters back to its inputs, each of them once. Other actors skip them, but a\n"
-      "Kafka client that reads those topics gets them again.",
+      "Send an actor's dead letters back to it, each of them once. They go through its topic ACTOR-replay,\n"
+      "so other readers of its inputs do not get them again.",
       "  troupe actor replay accounts --dry-run\n", replay_actor_letters);
   replay->add_option("ACTOR", replay.arguments->name, "The name of the actor")->required();
   replay.arguments->add_to(*replay.app);

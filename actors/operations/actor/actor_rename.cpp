@@ -6,6 +6,7 @@
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/grant_transfer.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
@@ -16,7 +17,7 @@ namespace troupe::operations {
 
 namespace {
 
-/// Pause the old actor, copy, define the new one as paused, delete the old one, resume.
+/// Pause the old actor, copy, define the new one as paused, delete the old one, resume, delete its replay topic.
 class actor_rename {
 public:
   actor_rename(admin_client& admin, std::string from, std::string to)
@@ -34,7 +35,8 @@ public:
       return fail(std::move(unmasked));
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
-    auto paused = check_new_name().and_then([&] { return find_copied_roles(*actor); }).and_then([&] {
+    auto checked = check_new_name().and_then([&] { return find_copied_roles(*actor); });
+    auto paused = checked.and_then([&] { return check_may_move_replays(is_dry_run); }).and_then([&] {
       return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
     });
     if (!paused || is_dry_run)
@@ -49,6 +51,7 @@ public:
           return was_paused ? result<void>{}
                             : admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume);
         })
+        .and_then([&] { return delete_copied_replays(); })
         .map([&] { return was_paused; });
   }
 
@@ -96,11 +99,33 @@ private:
       auto replaced = standing_of(admin_, renamed, role);
       if (!replaced)
         return fail(std::move(replaced));
+      if (!replaced->claimant.empty())
+        return tl::unexpected<error>(foreign_topic_error(*replaced, to_, role));
       if (!has_copy_ && (replaced->is == kind::foreign || replaced->is == kind::unverified))
         return fail(errc::invalid_argument,
                     "the topic '" + replaced->topic->name + "' already has data: delete it, or choose another name");
       copied_roles_.insert(role);
     }
+    return {};
+  }
+
+  /// The caller of a dry run checks the permissions itself.
+  result<void> check_may_move_replays(bool is_dry_run) {
+    if (!copied_roles_.contains(metadata::topic_role::replay))
+      return {};
+    return check_no_other_writer(admin_, from_, metadata::topic_role::replay).and_then([&] {
+      return is_dry_run ? result<void>{} : check_may_change_actor(admin_, actor_change::rename, from_, to_);
+    });
+  }
+
+  /// A new actor of the old name would handle them too. This comes last, because a repeated rename copies them again.
+  result<void> delete_copied_replays() {
+    if (!copied_roles_.contains(metadata::topic_role::replay))
+      return {};
+    const auto topic = metadata::owned_topic(from_, metadata::topic_role::replay);
+    if (auto deleted = admin_.delete_topic(topic); !deleted && deleted.error() != errc::unknown_topic_or_partition)
+      return fail(deleted.error().code,
+                  "it is now '" + to_ + "', but topic '" + topic + "' is left to delete: " + deleted.error().detail);
     return {};
   }
 
@@ -162,8 +187,14 @@ private:
   /// The dead letters and the replayed copies that are written by now have the former name.
   result<void> note_former_name(const metadata::actor_definition& actor, client::offset_map& commits) {
     auto topics = actor.inputs;
-    if (!actor.dead_letter_topic.empty())
+    if (!actor.dead_letter_topic.empty()) {
       topics.push_back(actor.dead_letter_topic);
+      auto former = former_letter_positions(admin_, from_);
+      if (!former)
+        return fail(std::move(former));
+      std::erase_if(*former, [&](const auto& one) { return one.first.topic != actor.dead_letter_topic; });
+      commits.merge(*former);
+    }
     for (const auto& topic : topics) {
       auto ends =
           application_support::topic_if_any(admin_, topic)

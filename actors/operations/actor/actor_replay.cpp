@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/letter_sender.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor/replay_topic.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
@@ -150,6 +151,10 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   if (const auto lacking = std::ranges::find(timer_inputs, ""); lacking != timer_inputs.end())
     source.timer_instances = static_cast<std::size_t>(lacking - timer_inputs.begin());
   source.open_replay_topic = [&] { return open_replay_topic(admin, actor); };
+  auto former = former_letter_positions(admin, actor.name);
+  if (!former)
+    return fail(std::move(former));
+  source.first_positions = std::move(*former);
   return send_letters(admin, source, options);
 }
 

@@ -198,7 +198,7 @@ private:
       if (!standing)
         return fail(std::move(standing));
       if (standing->is == topic_standing::kind::foreign)
-        return tl::unexpected<error>(metadata::unowned_topic_error(name_, role));
+        return tl::unexpected<error>(foreign_topic_error(*standing, name_, role));
     }
     return {};
   }

@@ -4,6 +4,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_traits.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::operations {
@@ -67,6 +68,8 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
       plan.may_reorder = false;
     return {};
   }
+  if (auto unshared = check_no_other_writer(admin, actor.name, role); !unshared)
+    return unshared;
   if (!is_changelog) {
     plan.emptied_roles.push_back(role);
     return {};
@@ -75,6 +78,17 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
     copy.partitions = instances.value_or(copy.partitions);
     plan.changelog = std::move(copy);
   });
+}
+
+/// A denial halfway would leave offsets without their state.
+result<void> check_may_empty_topics(admin_client& admin, const actor_reset& plan) {
+  std::vector<needed_permission> needed;
+  if (plan.changelog)
+    for (const auto operation : {acl_operation::remove, acl_operation::create})
+      needed.push_back({operation, acl_resource::topic, plan.changelog->name});
+  for (const auto role : plan.emptied_roles)
+    needed.push_back({acl_operation::remove, acl_resource::topic, metadata::owned_topic(plan.name, role)});
+  return check_permissions(admin, needed);
 }
 
 /// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
@@ -158,6 +172,8 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
 }
 
 result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
+  if (auto allowed = check_may_empty_topics(admin, plan); !allowed)
+    return allowed;
   return admin_requests::while_stopped(admin, plan.name, [&]() -> result<void> {
     if (plan.is_queue)
       return admin.alter_share_offsets(plan.name, *plan.offsets);

@@ -1,10 +1,13 @@
 #include "actors/operations/actor/owned_topics.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/topic_references.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/failures/replay_progress.hpp"
 
 namespace troupe::operations {
 
@@ -28,8 +31,70 @@ result<void> store_owner(admin_client& admin, const std::string& actor, metadata
       .and_then(&admin_client::outcome::to_result);
 }
 
+bool writes_topic(const metadata::actor_definition& actor, const std::string& topic) {
+  return actor.dead_letter_topic == topic || std::ranges::count(actor.outputs, topic) > 0;
+}
+
+/// Empty if the user may not list them, or if the cluster has no such list.
+template <class List>
+result<List> or_empty_list(result<List> listed) {
+  return listed || admin_requests::is_unavailable(listed.error()) ? std::move(listed) : result<List>{List{}};
+}
+
+/// Another actor whose definition names the topic, or a file that declares it while the actor's own files do not.
+/// Reading a changelog is no claim. Empty if there is none.
+result<std::string> find_claimant(admin_client& admin, const std::string& actor, const worker::role_topic& topic) {
+  auto actors = or_empty_list(admin_requests::list_actors(admin));
+  if (!actors)
+    return fail(std::move(actors));
+  const auto is_changelog = topic.role == metadata::topic_role::changelog;
+  for (const auto& [name, other] : *actors)
+    if (name != actor && (is_changelog ? writes_topic(other, topic.name) : metadata::names_topic(other, topic.name)))
+      return metadata::actor_owner(name);
+  auto declared = or_empty_list(admin_requests::list_declarations(admin));
+  if (!declared)
+    return fail(std::move(declared));
+  const auto& own_files = (*declared)[metadata::declared_entry("actor", actor)];
+  const auto& files = (*declared)[metadata::declared_entry("topic", topic.name)];
+  if (own_files.empty() || files.empty() || std::ranges::find_first_of(files, own_files) != files.end())
+    return std::string{};
+  return *files.begin();
+}
+
+/// Decides without access to NAME-replay: each replay also commits a position in the dead-letter topic.
+result<bool> may_have_replayed(admin_client& admin, const metadata::actor_definition& actor) {
+  if (actor.dead_letter_topic.empty() || actor.is_queue())
+    return false;
+  auto has_replay_topics = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);
+  // The commits in a hidden topic are hidden too.
+  if (!has_replay_topics || !*has_replay_topics || is_hidden_topic(admin, actor.dead_letter_topic))
+    return has_replay_topics;
+  return fetch_group_commits(admin, actor.name, false).map([&](const client::offset_map& commits) {
+    return std::ranges::any_of(commits, [&](const auto& one) {
+      return one.first.topic == actor.dead_letter_topic
+             && (one.second.next > offset{0} || !worker::parse_replay_progress(one.second.metadata).sent.empty());
+    });
+  });
+}
+
+/// Only the recorded owner shows that a replay topic is the actor's, so a user who cannot see it must not go on.
+result<void> check_may_see_replays(admin_client& admin, const metadata::actor_definition& actor) {
+  const auto topic = metadata::owned_topic(actor.name, metadata::topic_role::replay);
+  auto is_needed = may_have_replayed(admin, actor);
+  if (!is_needed || !*is_needed)
+    return is_needed.map([](bool) {});
+  const auto is_hidden = is_hidden_topic(admin, topic);
+  const auto configs = admin.describe_configs({.name = topic});
+  if (!is_hidden && (configs || configs.error() != errc::permission_denied))
+    return {};
+  return fail(errc::permission_denied, std::string{"permission denied: this needs "}
+                                           + (is_hidden ? "Describe" : "DescribeConfigs") + " on the topic '" + topic
+                                           + "', which may hold replayed letters of the actor");
+}
+
+/// Sets `claimant` as in topic_standing.
 result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::actor_definition& actor,
-                                         const worker::role_topic& topic) {
+                                         const worker::role_topic& topic, std::string& claimant) {
   using kind = topic_standing::kind;
   if (actor.is_queue() || metadata::names_topic(actor, topic.name))
     return kind::foreign;
@@ -45,6 +110,12 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
   if (!ends)
     return fail(std::move(ends));
   if (std::ranges::all_of(*ends, [](const auto& end) { return end.second == offset{0}; })) {
+    auto other = find_claimant(admin, actor.name, topic);
+    if (!other)
+      return fail(std::move(other));
+    claimant = std::move(*other);
+    if (!claimant.empty())
+      return kind::foreign;
     // An actor whose changelog was deleted takes the new one, but commits nothing until it is reset.
     const auto replaces_changelog =
         topic.role == metadata::topic_role::changelog && worker::has_lost_changelog(topic.id, *commits);
@@ -96,13 +167,41 @@ result<void> check_commits_for_adoption(admin_client& admin, topic_adoption& pla
 result<topic_standing> standing_of(admin_client& admin, const metadata::actor_definition& actor,
                                    metadata::topic_role role) {
   auto topic = application_support::topic_if_any(admin, metadata::owned_topic(actor.name, role));
-  if (!topic && topic.error() == errc::permission_denied && role != metadata::topic_role::changelog)
+  const auto is_hidden = !topic && topic.error() == errc::permission_denied;
+  if (role == metadata::topic_role::replay && (is_hidden || (topic && *topic)))
+    if (auto allowed = check_may_see_replays(admin, actor); !allowed)
+      return fail(std::move(allowed));
+  if (is_hidden && role != metadata::topic_role::changelog)
     return topic_standing{}; // the ACLs also hide a missing topic, and most actors have none in these roles
   if (!topic || !*topic)
     return topic.map([](const auto&) { return topic_standing{}; });
-  return judge_topic(admin, actor, {role, (*topic)->name, (*topic)->id}).map([&](topic_standing::kind is) {
-    return topic_standing{is, *topic};
+  std::string claimant;
+  return judge_topic(admin, actor, {role, (*topic)->name, (*topic)->id}, claimant).map([&](topic_standing::kind is) {
+    return topic_standing{is, *topic, claimant};
   });
+}
+
+error foreign_topic_error(const topic_standing& standing, const std::string& actor, metadata::topic_role role) {
+  if (standing.claimant.empty())
+    return metadata::unowned_topic_error(actor, role);
+  return {errc::in_use, "topic '" + metadata::owned_topic(actor, role) + "' is used by " + standing.claimant
+                            + ", and does not belong to actor '" + actor + "': give the actor another name"};
+}
+
+result<void> check_no_other_writer(admin_client& admin, const std::string& actor, metadata::topic_role role) {
+  auto actors = or_empty_list(admin_requests::list_actors(admin));
+  if (!actors)
+    return fail(std::move(actors));
+  const auto topic = metadata::owned_topic(actor, role);
+  for (const auto& [name, other] : *actors)
+    if (name != actor && writes_topic(other, topic))
+      return fail(errc::in_use, "actor '" + name + "' writes to topic '" + topic
+                                    + "', which would be deleted: change or delete that actor first");
+  return {};
+}
+
+result<client::offset_map> former_letter_positions(admin_client& admin, const std::string& actor) {
+  return or_empty_list(fetch_group_commits(admin, actor + "-replay", false));
 }
 
 result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
@@ -128,7 +227,7 @@ result<void> ensure_owned_topic(admin_client& admin, const std::string& actor, m
   if (!standing)
     return fail(std::move(standing));
   if (standing->is == topic_standing::kind::foreign)
-    return tl::unexpected<error>(metadata::unowned_topic_error(actor, role));
+    return tl::unexpected<error>(foreign_topic_error(*standing, actor, role));
   result<void> done;
   if (standing->is == topic_standing::kind::missing)
     done = create_owned_topic(admin, actor, role, std::move(settings));

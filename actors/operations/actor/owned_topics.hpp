@@ -11,21 +11,33 @@ struct topic_standing {
   enum class kind : std::uint8_t {
     missing,
     owned,      ///< the actor is its recorded owner, or the actor's commits refer to it
-    unwritten,  ///< it has no owner, and has never had a record
+    unwritten,  ///< it has no owner, has never had a record, and no other actor or file claims it
     unverified, ///< it has records and no owner, but the actor may use it until the upgrade is finalized
     foreign,
   };
 
   kind is = kind::missing;
   application_support::optional_topic topic{};
+  std::string claimant{}; ///< of a foreign topic that has never had a record: "actor NAME" or "file NAME"
 
   /// Only then may a command empty or delete it.
   bool is_actors() const { return is == kind::owned; }
 };
 
-/// A topic that the definition names is foreign. For a cluster::run(), `actor` has no type.
+/// A topic that the definition names is foreign. For a cluster::run(), `actor` has no type. Error:
+/// permission_denied if the ACLs hide whether the topic is the actor's.
 result<topic_standing> standing_of(admin_client& admin, const metadata::actor_definition& actor,
                                    metadata::topic_role role);
+
+/// Says why a foreign topic is not the actor's, and what to do.
+error foreign_topic_error(const topic_standing& standing, const std::string& actor, metadata::topic_role role);
+
+/// For a command that is about to delete the actor's topic of this role. Error: in_use.
+result<void> check_no_other_writer(admin_client& admin, const std::string& actor, metadata::topic_role role);
+
+/// The ends of the dead-letter topic when an earlier actor of this name was deleted or renamed. A position that the
+/// actor has stored itself comes first. Empty for a user who may not read them.
+result<client::offset_map> former_letter_positions(admin_client& admin, const std::string& actor);
 
 /// Creates the topic of this role with `settings`, whose name and owner are replaced. A cluster that cannot record
 /// owners gets it without one.

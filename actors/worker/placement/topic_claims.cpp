@@ -5,6 +5,7 @@
 #include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/placement/required_configs.hpp"
 #include "actors/worker/placement/topic_adopter.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/link_state.hpp"
 
 namespace troupe::worker {
@@ -18,6 +19,29 @@ constexpr int quick_claim_retries = 10;
 
 bool can_record_owners(const metadata::metadata_image& image) {
   return image.level() >= metadata::metadata_level::recorded_owners;
+}
+
+/// Another actor whose definition names the topic, or a file that declares it while the actor's own files do not.
+/// Reading a changelog is no claim. Empty if there is none, and in a job.
+std::string claimant_in(const metadata::image_ptr& image, const std::string& actor, const role_topic& topic) {
+  if (!image)
+    return {};
+  for (const auto& [name, configs] : image->actors()) {
+    auto other = metadata::parse_actor(name, configs);
+    if (!other || name == actor)
+      continue;
+    if (topic.role == metadata::topic_role::changelog) {
+      other->inputs.clear();
+      other->tables.clear();
+    }
+    if (metadata::names_topic(*other, topic.name))
+      return metadata::actor_owner(name);
+  }
+  const auto* own_files = image->declarations().find(metadata::declared_entry("actor", actor));
+  const auto* files = image->declarations().find(metadata::declared_entry("topic", topic.name));
+  if (own_files == nullptr || files == nullptr || std::ranges::find_first_of(*files, *own_files) != files->end())
+    return {};
+  return *files->begin();
 }
 
 } // namespace
@@ -75,18 +99,18 @@ void topic_claims::read_owner(const role_topic& topic) {
 
 void topic_claims::read_ends(const role_topic& topic) {
   const auto partitions = all_partitions_of(*image_, std::span{&topic.name, 1});
-  list_ends(self_, *actor_.cluster, *image_, {partitions},
-            [this, topic, count = partitions.size()](const partition_offsets& ends) {
-              const auto has_records =
-                  std::ranges::any_of(ends, [](const auto& end) { return end.second > offset{0}; });
-              if (!has_records && ends.size() == count)
-                take(topic);
-              else
-                read_commits(topic, has_records);
-            });
+  list_ends(
+      self_, *actor_.cluster, *image_, {partitions},
+      [this, topic, count = partitions.size()](const partition_offsets& ends) {
+        const auto has_records = std::ranges::any_of(ends, [](const auto& end) { return end.second > offset{0}; });
+        if (!has_records && ends.size() == count && claimant_in(node_image(), actor_.definition.name, topic).empty())
+          take(topic);
+        else
+          read_commits(topic, has_records);
+      });
 }
 
-/// Without `has_records`, a partition has not responded.
+/// Without `has_records`, a partition has not responded, or the topic is claimed by another actor or file.
 void topic_claims::read_commits(const role_topic& topic, bool has_records) {
   const auto& name = actor_.definition.name;
   list_commits(self_, *actor_.cluster, name, true, [this, name, topic, has_records](const auto& commits) {
@@ -100,6 +124,11 @@ void topic_claims::read_commits(const role_topic& topic, bool has_records) {
       return accept(topic);
     if (has_records)
       return retry(metadata::unowned_topic_error(name, topic.role));
+    if (const auto claimant = claimant_in(node_image(), name, topic); !claimant.empty())
+      return retry(
+          {errc::in_use, "topic '" + topic.name + "' is used by " + claimant + ", and does not belong to actor '" + name
+                             + "': give the actor another name, or hand the topic over with `troupe actor adopt " + name
+                             + " " + topic.name + "`"});
     retry({errc::busy, "cannot list the offsets of topic '" + topic.name + "'"});
   });
 }

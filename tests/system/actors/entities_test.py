@@ -69,7 +69,8 @@ def http_retries_safely_and_pages():
         console.refuses(404, "has no store 'stat'", "entries", name="a", store="stat")
         console("actors/tell", name="a", key="cy", type="deposit", value="no JSON")
         process.wait_until(lambda: len(app.records("dead", "%k")) == 2, 60, "the tell's dead letter", 0.2)
-        check_equal(app.command("actor", "replay", "a"), ["actor a: sent 1 dead letter back to in"], "the replay")
+        sent = ["actor a: sent 1 dead letter from in back to the actor"]
+        check_equal(app.command("actor", "replay", "a"), sent, "the replay")
 
 
 @cases.case

@@ -128,6 +128,53 @@ def a_link_carries_the_owners_through_a_failover():
 
 
 @cases.case
+def an_empty_changelog_that_only_another_file_declares_is_not_adopted():
+    with started() as broker:
+        (broker.folder / "other.toml").write_text('topic = [{name = "totals-changelog", partitions = 2}]')
+        broker.run("apply", broker.folder / "other.toml")
+        (broker.folder / "app.toml").write_text(TOPOLOGY % "")
+        broker.run("apply", broker.folder / "app.toml", "--yes", code=None)
+        expect(
+            lambda: "is used by file" in broker.run("actor", "describe", "totals", code=None).text, True, "the cause"
+        )
+        check_equal("totals-changelog" in owners(broker), False, "an owner")
+
+
+@cases.case
+def a_reset_refuses_to_delete_a_topic_that_another_actor_writes():
+    with started() as broker:
+        apply(broker)
+        order(broker)
+        (broker.folder / "other.toml").write_text(
+            'topic = [{name = "more"}]\n'
+            'actor = [{name = "feed", type = "copy", inputs = ["more"], outputs = ["totals-repartition"]}]'
+        )
+        broker.run("apply", broker.folder / "other.toml", "--yes")
+        check_contains(broker.refused("actor", "reset", "totals", "--yes"), "'feed' writes", "totals-repartition")
+
+
+@cases.case
+def a_command_changes_nothing_without_the_acls_of_the_replay_topic():
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": "User:root"}
+    with started(**acls) as broker:
+        text = TOPOLOGY.replace("options", 'principal = "User:root", dead_letter_topic = "dead", options')
+        (broker.folder / "app.toml").write_text(text % '{name = "dead"}')
+        broker.run("apply", broker.folder / "app.toml", "--yes")
+        broker.produce("orders", ["ada:no JSON"], "-k", ":")
+        order(broker)
+        broker.run("actor", "replay", "totals", deadline_s=90)
+        for user, granted, missing in (
+            ("other", "read", "Describe"),
+            ("ANONYMOUS", "read", "DescribeConfigs"),
+            ("ANONYMOUS", "describe-configs", "Delete"),
+        ):
+            broker.run("acl", "add", "--user", user, "--operation", granted, "--topic", "totals-replay")
+            for line in ("reset totals --yes", "rename totals sums", "delete totals --delete-state --yes"):
+                check_contains(broker.refused("actor", *line.split()), f"{missing} on the topic 'totals-replay'")
+        check_equal(order(broker), 2, "the count")
+
+
+@cases.case
 def a_restore_carries_the_owner_unless_it_renames_the_topic():
     store = f"file://{process.workdir('store')}/objects"
     with started(object_store=store, remote_upload_interval_ms=200) as source:

@@ -130,6 +130,43 @@ def a_users_topic_of_that_name_is_neither_written_nor_read(broker):
 
 
 @cases.case
+def an_empty_topic_that_another_actor_names_is_not_adopted(broker):
+    file = broker.folder / "neighbour.toml"
+    file.write_text(
+        'topic = [{name = "source"}, {name = "near-replay"}]\n'
+        'actor = [{name = "neighbour", type = "copy", inputs = ["source"], outputs = ["near-replay"]}]'
+    )
+    broker.run("apply", file, "--yes")
+    make_letters(broker, "near", STATELESS)
+    check_contains(broker.refused("actor", "replay", "near"), "'near-replay' is used by actor neighbour")
+
+
+@cases.case
+def a_new_actor_gets_no_letter_of_a_deleted_one_of_its_name(broker):
+    make_letters(broker, "again", COUNTING)
+    check_replay(broker, "again")
+    broker.run("actor", "delete", "again", "--delete-state", "--yes", deadline_s=90)
+    deploy(broker, "again", COUNTING, "", False)
+    broker.run("actor", "replay", "again", deadline_s=90)
+    broker.run("actor", "wait", "again", deadline_s=90)
+    check_counts(broker, "again")
+
+
+@cases.case
+def waiting_letters_follow_a_rename_and_do_not_reach_a_new_actor_of_the_old_name(broker):
+    make_letters(broker, "first", COUNTING)
+    broker.run("actor", "pause", "first")
+    broker.run("actor", "replay", "first", deadline_s=90)
+    broker.run("actor", "rename", "first", "second", deadline_s=90)
+    broker.run("actor", "resume", "second")
+    deploy(broker, "first", COUNTING, "", False)
+    broker.run("actor", "replay", "first", deadline_s=90)
+    for name in ("first", "second"):
+        broker.run("actor", "wait", name, deadline_s=90)
+        check_counts(broker, name)
+
+
+@cases.case
 def the_replay_of_a_queue_names_the_other_groups_and_asks(broker):
     for topic in ("jobs", "jobs-dead"):
         broker.create_topic(topic)
