@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/program.hpp"
 #include "runtime/base/strings.hpp"
@@ -238,13 +239,25 @@ config::mistakes note_unrecorded_grants(const planning& plan, const cluster_snap
   return notes;
 }
 
-/// `remaining` is what applying the file leaves of `cluster`.
+config::mistakes note_foreign_topics(const planning& plan, actor_grants& grants) {
+  config::mistakes notes;
+  if (const auto withheld = withhold_foreign_topics(plan, grants))
+    for (const auto& [topic, actor] : *withheld)
+      notes.push_back(
+          {{},
+           "grant_acls leaves out the topic '" + topic + "', which actor '" + actor + "' does not own",
+           "give the actor another name, or run `troupe actor adopt " + actor + " " + topic + "` and apply again"});
+  return notes;
+}
+
+/// `remaining` is what applying the file leaves of `cluster`. `plan` is null for a check of the file alone.
 config::mistakes notes_for(const config::topology& file, const cluster_snapshot& cluster,
-                           const cluster_snapshot& remaining) {
+                           const cluster_snapshot& remaining, const planning* plan = nullptr) {
   const file_needs needs{file, remaining.actors};
-  const auto grants = needs.grants();
+  auto grants = needs.grants();
   const expected_permissions permissions{file, grants, remaining.acls};
-  auto notes = note_closed_topics(file, grants, cluster);
+  auto notes = plan != nullptr ? note_foreign_topics(*plan, grants) : config::mistakes{};
+  config::append(notes, note_closed_topics(file, grants, cluster));
   for (const auto& entry : file.actors)
     for (const auto& need : needs.of(entry)) {
       const auto must_be_exempt = !has_authorizer_settings(file)
@@ -266,6 +279,16 @@ std::set<std::string> principals_of(const config::topology& file, const metadata
     if (may_run_on(actor, node.name))
       of_hosts.insert(node.native_principal);
   return of_hosts.empty() ? std::set{file.nodes.front().native_principal} : of_hosts;
+}
+
+bool serves_named_topic(const security::acl_binding& acl, const metadata::actor_definition& actor) {
+  if (acl.resource != security::acl_resource::topic)
+    return false;
+  auto is_in = [&](const auto& topics) { return std::ranges::count(topics, acl.name) > 0; };
+  if (acl.operation == security::acl_operation::read)
+    return is_in(actor.inputs) || is_in(actor.tables);
+  return acl.operation == security::acl_operation::write
+         && (is_in(actor.outputs) || actor.dead_letter_topic == acl.name);
 }
 
 bool may_have_changelog(const metadata::actor_definition& actor) {
@@ -300,6 +323,33 @@ actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_
   return grants;
 }
 
+result<std::map<std::string, std::string>> withhold_foreign_topics(const planning& plan, actor_grants& grants) {
+  std::map<std::string, std::string> withheld;
+  for (const auto& entry : plan.file.actors)
+    for (const auto role : metadata::topic_roles) {
+      const auto& actor = entry.definition;
+      const auto topic = metadata::owned_topic(actor.name, role);
+      auto serves_role = [&](const actor_grants::value_type& grant) {
+        return grant.first.resource == security::acl_resource::topic && grant.first.name == topic
+               && grant.second.contains(actor.name) && !serves_named_topic(grant.first, actor);
+      };
+      if (std::ranges::none_of(grants, serves_role))
+        continue;
+      const auto standing = operations::standing_of(plan.admin, actor, role);
+      if (!standing && standing.error() != errc::permission_denied)
+        return fail(standing.error().code, standing.error().detail);
+      if (!standing || standing->is != operations::topic_standing::kind::foreign)
+        continue;
+      if (!metadata::names_topic(actor, topic))
+        withheld[topic] = actor.name;
+      for (auto& grant : grants)
+        if (serves_role(grant))
+          grant.second.erase(actor.name);
+    }
+  std::erase_if(grants, [](const auto& grant) { return grant.second.empty(); });
+  return withheld;
+}
+
 config::mistakes note_actor_acls(const config::topology& file) {
   const auto has_acls = !file.acls.empty() || !file.granted_actors.empty();
   const auto is_enforced = has_authorizer_settings(file) || (has_acls && !file.declares_nodes);
@@ -327,7 +377,7 @@ config::mistakes note_actor_acls(const planning& plan, const std::vector<step>& 
       removed.insert(what.name);
   cluster_snapshot remaining{.actors = remaining_actors(cluster.actors, plan), .acls = cluster.acls};
   std::erase_if(remaining.acls, [&](const auto& acl) { return removed.contains(security::to_text(acl)); });
-  auto notes = notes_for(plan.file, cluster, remaining);
+  auto notes = notes_for(plan.file, cluster, remaining, &plan);
   config::append(notes, note_unrecorded_grants(plan, cluster));
   return notes;
 }

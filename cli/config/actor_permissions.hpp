@@ -15,6 +15,9 @@ using actor_grants = std::map<security::acl_binding, std::set<std::string>>;
 /// An actor without a principal of its own has that of the node that runs it.
 std::set<std::string> principals_of(const config::topology& file, const metadata::actor_definition& actor);
 
+/// Whether the ACL, whatever its principal, lets the actor read or write a topic as its definition says.
+bool serves_named_topic(const security::acl_binding& acl, const metadata::actor_definition& actor);
+
 /// Of an actor in the cluster. It is true for a type that this program does not know.
 bool may_have_changelog(const metadata::actor_definition& actor);
 
@@ -23,6 +26,10 @@ config::mistakes check_grants(const config::topology& file);
 
 /// `stored` has the cluster's actors, because an actor may wait for one that the file lacks.
 actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_name& stored);
+
+/// No grant is made on an existing topic that has the name of one of an actor's topics, but is not the actor's. Removes
+/// those from `grants`, except for what the definition itself asks for, and returns the topics with their actors.
+result<std::map<std::string, std::string>> withhold_foreign_topics(const planning& plan, actor_grants& grants);
 
 /// A note for each ACL that an actor needs, and that the file neither declares nor grants, and one for the topics
 /// that a grant closes to other users. There are none unless the file shows that ACLs are enforced.

@@ -60,12 +60,39 @@ std::optional<bool> acl_ownership::gives_up(const std::string& owner, const secu
   const auto& actor = *declared->second;
   if (const auto grant = grants.find(acl); grant != grants.end() && grant->second.contains(actor.name))
     return std::nullopt;
+  // An actor that has had grant_acls also owns the ACL for its group. Any other has taken this one over.
+  const security::acl_binding on_group{.resource = security::acl_resource::group,
+                                       .name = actor.name,
+                                       .principal = acl.principal,
+                                       .operation = security::acl_operation::read};
+  if (depends_on(actor, acl) && !plan_.ownership.owners_of(metadata::declared_entry(on_group)).contains(owner))
+    return std::nullopt;
   // After a change of native_principal, the nodes keep the former one until they restart. So that waits for --prune.
   const auto stored = stored_.find(actor.name);
   const auto was_explicit = stored != stored_.end() && stored->second.principal == acl.principal;
   const auto is_former_principal =
       (was_explicit || !actor.principal.empty()) && !principals_of(plan_.file, actor).contains(acl.principal);
   return !is_former_principal && !plan_.revokes;
+}
+
+bool acl_ownership::depends_on(const metadata::actor_definition& actor, const security::acl_binding& acl) const {
+  return serves_named_topic(acl, actor) && principals_of(plan_.file, actor).contains(acl.principal);
+}
+
+std::optional<std::string> acl_ownership::heir_of(const security::acl_binding& acl,
+                                                  const std::vector<std::string>& leaving) const {
+  if (std::ranges::count(leaving, plan_.ownership.owner()) > 0) // the file has dropped the ACL itself
+    return std::nullopt;
+  auto actors = stored_;
+  for (const auto& entry : plan_.file.actors)
+    actors[entry.definition.name] = entry.definition;
+  for (const auto& [name, actor] : actors) {
+    auto owner = metadata::actor_owner(name);
+    const auto remains = !dropped_actors_.contains(owner) && !renamed_actors_.contains(owner);
+    if (remains && std::ranges::count(leaving, owner) == 0 && depends_on(actor, acl))
+      return owner;
+  }
+  return std::nullopt;
 }
 
 std::optional<topology::change> acl_ownership::removal_of(const security::acl_binding& acl,
@@ -81,8 +108,12 @@ std::optional<topology::change> acl_ownership::removal_of(const security::acl_bi
       removal.is_revocation &= !*needs_prune;
     }
   const auto is_wanted = grants.contains(acl) || plan_.file.acls.contains(acl);
-  if (!is_wanted && !owners.empty() && leaving.size() == owners.size())
-    return removal;
+  if (!is_wanted && !owners.empty() && leaving.size() == owners.size()) {
+    const auto heir = heir_of(acl, leaving);
+    if (!heir)
+      return removal;
+    plan_.ownership.add(entry, *heir);
+  }
   // The controller releases an actor when it is deleted. Until then, the actor needs the ACL.
   for (const auto& owner : leaving)
     if (declared_actors_.contains(owner))

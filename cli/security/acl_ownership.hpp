@@ -25,6 +25,10 @@ private:
   std::optional<bool> gives_up(const std::string& owner, const security::acl_binding& acl,
                                const actor_grants& grants) const;
 
+  bool depends_on(const metadata::actor_definition& actor, const security::acl_binding& acl) const;
+  /// The owner that takes a grant over from the actors in `leaving`: a remaining actor that depends on it.
+  std::optional<std::string> heir_of(const security::acl_binding& acl, const std::vector<std::string>& leaving) const;
+
   const planning& plan_;
   const admin_requests::actors_by_name& stored_;
   // By owner.

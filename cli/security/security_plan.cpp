@@ -166,7 +166,9 @@ result<std::vector<step>> plan_acls(const planning& plan) {
   if (!listed)
     return fail(std::move(listed));
   const std::set existing(listed->begin(), listed->end());
-  const auto grants = granted_acls(plan, *stored);
+  auto grants = granted_acls(plan, *stored);
+  if (auto withheld = withhold_foreign_topics(plan, grants); !withheld)
+    return fail(std::move(withheld));
   owners.add_grants(grants, existing);
   auto wanted = file.acls;
   for (const auto& [acl, actors] : grants)

@@ -1,8 +1,10 @@
 #include "cli/topology/reconcile.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/topic_changes.hpp"
 #include "cli/config/actor_permissions.hpp"
@@ -13,8 +15,12 @@
 #include "cli/topology/file_record.hpp"
 #include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
+
+#include <filesystem>
 
 namespace troupe::command {
 
@@ -255,6 +261,126 @@ result<void> add_security_and_link_steps(const planning& plan, topology::cluster
   return plan_links(plan, actual, into);
 }
 
+/// The names of the files that have declared an entry, or nothing if this file is among them. A file with the same base
+/// name counts as this one, because it may be a copy in another folder.
+std::vector<std::string> other_declarers(const planning& plan, const std::string& entry) {
+  const auto& ownership = plan.ownership;
+  const auto added = ownership.additions();
+  if (ownership.removals().contains(entry)) // from a former name of this file
+    return {};
+  const auto base_name = std::filesystem::path{plan.file.path}.filename();
+  std::vector<std::string> names;
+  for (const auto& owner : ownership.owners_of(entry)) {
+    if (owner == ownership.owner() && added.contains(entry))
+      continue;
+    auto name = owner.substr(metadata::file_owner_prefix.size());
+    if (owner == ownership.owner() || std::filesystem::path{name}.filename() == base_name)
+      return {};
+    names.push_back(std::move(name));
+  }
+  return names;
+}
+
+void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps) {
+  for (auto& [what, run, check] : steps) {
+    if (what.action != topology::change_action::update || (what.kind != "actor" && what.kind != "user"))
+      continue;
+    const auto others = other_declarers(plan, metadata::declared_entry(what.kind, what.name));
+    if (others.empty())
+      continue;
+    what.details.push_back("overwrites the " + what.kind + " that " + strings::join(others, ", ") + " declares");
+    what.discards_data = true;
+  }
+}
+
+/// Whether the actor has a changelog with records before it is created. It is false if the caller may not look.
+result<bool> inherits_state(admin_client& admin, const metadata::actor_definition& actor) {
+  const auto standing = operations::standing_of(admin, actor, metadata::topic_role::changelog);
+  if (!standing && standing.error() != errc::permission_denied)
+    return fail(standing.error().code, standing.error().detail);
+  if (!standing || !standing->is_actors())
+    return false;
+  const auto topic = metadata::changelog_topic(actor.name);
+  return admin.list_offsets(topic, admin_client::earliest).and_then([&](const auto& starts) {
+    return admin.list_offsets(topic, admin_client::latest).map([&](const auto& ends) { return ends != starts; });
+  });
+}
+
+result<void> mark_inherited_state(admin_client& admin, const topology::desired_state& desired,
+                                  const topology::cluster_state& actual, topology::plan& planned) {
+  for (auto& [what, how] : planned.changes) {
+    const auto changelog = metadata::changelog_topic(what.name);
+    if (what.kind != "actor" || what.action != topology::change_action::create || !actual.topics.contains(changelog)
+        || !may_have_changelog(desired.actors.at(what.name)))
+      continue;
+    auto inherits = inherits_state(admin, desired.actors.at(what.name));
+    if (!inherits)
+      return fail(std::move(inherits));
+    if (!*inherits)
+      continue;
+    what.details.push_back("takes over the state in " + changelog + "; to start empty, delete that topic first");
+    what.discards_data = true;
+  }
+  return {};
+}
+
+/// An interrupted rename leaves a paused copy of the former actor, whose commits all name that actor.
+result<bool> is_unfinished_copy(admin_client& admin, const metadata::actor_definition& copy,
+                                const metadata::actor_definition& former) {
+  if (!copy.paused || copy.type != former.type || copy.inputs != former.inputs || copy.outputs != former.outputs)
+    return false;
+  return fetch_group_commits(admin, copy.name, true).map([&](const client::offset_map& commits) {
+    return !commits.empty() && std::ranges::all_of(commits, [&](const auto& one) {
+      return worker::parse_input_mark(one.second.metadata).renamed == worker::name_hash(former.name);
+    });
+  });
+}
+
+/// By actor, why its `renamed_from` does not apply to the existing actor of that name.
+result<std::map<std::string, std::string>> find_stale_renames(const planning& plan, topology::plan_scope scope,
+                                                              const topology::cluster_state& actual) {
+  std::map<std::string, std::string> causes;
+  for (const auto& entry : plan.file.actors) {
+    const auto& name = entry.definition.name;
+    const auto former = actual.actors.find(entry.renamed_from);
+    if (former == actual.actors.end() || scope == topology::plan_scope::placement)
+      continue;
+    if (const auto existing = actual.actors.find(name); existing != actual.actors.end()) {
+      auto continues = is_unfinished_copy(plan.admin, existing->second, former->second);
+      if (!continues)
+        return fail(std::move(continues));
+      if (!*continues)
+        causes[name] = "an actor of the new name exists already";
+    } else if (const auto others = other_declarers(plan, metadata::declared_entry("actor", former->first));
+               !others.empty() && scope == topology::plan_scope::everything) { // a starting node renames nothing
+      causes[name] = "only " + strings::join(others, ", ") + " declares actor '" + former->first
+                     + "'; if that is a former name of this file, add --renamed-from " + others.front();
+    }
+  }
+  return causes;
+}
+
+/// Plans for a copy of the file, so that no planner sees those keys.
+result<reconciliation> reconcile_without_renames(admin_client& admin, const config::topology& file,
+                                                 const reconcile_options& options,
+                                                 const std::map<std::string, std::string>& causes) {
+  const auto copy = std::make_shared<config::topology>(file);
+  config::mistakes warnings;
+  for (auto& entry : copy->actors)
+    if (const auto cause = causes.find(entry.definition.name); cause != causes.end()) {
+      entry.renamed_from.clear();
+      warnings.push_back(
+          {entry.places.of("renamed_from"), "renamed_from of actor '" + cause->first + "' is ignored", cause->second});
+    }
+  auto made = reconcile(admin, *copy, options);
+  if (!made)
+    return made;
+  config::append(made->warnings, std::move(warnings));
+  for (auto& one : made->steps) // they refer to the copy
+    one.run = [copy, run = std::move(one.run)] { return run(); };
+  return made;
+}
+
 } // namespace
 
 result<reconciliation> reconcile(admin_client& admin, const config::topology& file, const reconcile_options& options) {
@@ -271,6 +397,11 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (!ownership)
     return fail(std::move(ownership));
   const planning plan{admin, file, *ownership, options.prune, options.revokes};
+  auto stale_renames = find_stale_renames(plan, options.scope, *actual);
+  if (!stale_renames)
+    return fail(std::move(stale_renames));
+  if (!stale_renames->empty())
+    return reconcile_without_renames(admin, file, options, *stale_renames);
   if (options.scope == topology::plan_scope::everything)
     if (auto found = find_dropped(plan, *actual, desired); !found)
       return fail(std::move(found));
@@ -280,6 +411,9 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (options.scope == topology::plan_scope::everything)
     config::append(made.warnings, note_actor_acls(plan, made.steps));
   auto planned = topology::make_plan(desired, *actual, options.scope, options.prune);
+  if (options.scope == topology::plan_scope::everything)
+    if (auto marked = mark_inherited_state(admin, desired, *actual, planned); !marked)
+      return fail(std::move(marked));
   if (options.explains_discards)
     explain_discards(admin, planned);
   const auto former_ends = std::make_shared<admin_client::topic_offsets>();
@@ -305,6 +439,8 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (options.scope != topology::plan_scope::placement)
     std::ranges::move(plan_renewed_grants(plan, actual->actors), std::back_inserter(made.steps));
   return add_schema_steps(plan, options, made).map([&] {
+    if (options.scope == topology::plan_scope::everything)
+      mark_changes_of_other_files(plan, made.steps);
     defer_acl_removals(made.steps, file, actual->actors);
     complete_ownership(admin, std::move(*ownership), options, made);
     return std::move(made);

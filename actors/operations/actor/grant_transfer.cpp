@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/declaration_admin.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "runtime/topology/actor_acls.hpp"
 
 #include <troupe/security_admin.hpp>
@@ -26,7 +27,18 @@ result<std::vector<topology::needed_acl>> needs_after_rename(admin_client& admin
       actors[name] = {definition};
   actors[to] = {stored->at(from)};
   actors[to].definition.name = to;
-  return topology::needed_acls(to, actors, {});
+  auto needs = topology::needed_acls(to, actors, {});
+  for (const auto role : metadata::topic_roles) { // no grant is made on somebody else's topic
+    const auto topic = metadata::owned_topic(to, role);
+    const auto standing = standing_of(admin, actors[to].definition, role);
+    if (!standing)
+      return fail(standing.error().code, standing.error().detail);
+    if (standing->is == topic_standing::kind::foreign && !metadata::names_topic(actors[to].definition, topic))
+      std::erase_if(needs, [&](const topology::needed_acl& need) {
+        return need.acl.resource == metadata::acl_resource::topic && need.acl.name == topic;
+      });
+  }
+  return needs;
 }
 
 /// Whether `granted` serves the old name as `need` would serve the new one.

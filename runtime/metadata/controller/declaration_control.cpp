@@ -1,5 +1,6 @@
 #include "runtime/metadata/controller/declaration_control.hpp"
 
+#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/security_image.hpp"
 
@@ -27,6 +28,26 @@ bool is_maintained_by_link(const metadata_image& image, const acl_binding& acl) 
   return std::ranges::any_of(image.links(), [&](const auto& one) {
     return !one.second->is_promoted && std::ranges::binary_search(one.second->acls, acl);
   });
+}
+
+std::vector<actor_definition> actors_except(const metadata_image& image, const std::string& excluded) {
+  std::vector<actor_definition> actors;
+  for (const auto& [name, configs] : image.actors())
+    if (auto actor = parse_actor(name, configs); actor && name != excluded)
+      actors.push_back(std::move(*actor));
+  return actors;
+}
+
+/// Whether the ACL lets the actor read or write a topic that its definition names. The controller does not know the
+/// principal of the nodes, so an actor without a principal matches only the grant of another such actor.
+bool depends_on(const actor_definition& actor, const acl_binding& acl, const std::string& grantee_principal) {
+  const auto has_principal = actor.principal.empty() ? grantee_principal.empty() : actor.principal == acl.principal;
+  if (!has_principal || acl.resource != acl_resource::topic)
+    return false;
+  auto is_in = [&](const auto& topics) { return std::ranges::count(topics, acl.name) > 0; };
+  if (acl.operation == acl_operation::read)
+    return is_in(actor.inputs) || is_in(actor.tables);
+  return acl.operation == acl_operation::write && (is_in(actor.outputs) || actor.dead_letter_topic == acl.name);
 }
 
 } // namespace
@@ -79,12 +100,17 @@ void declaration_control::end_grants(const std::string& actor, const config_over
   });
   if (granted.empty())
     return;
+  const auto others = actors_except(image(), actor);
   std::vector<record> records;
   for (const auto& acl : image().security().find_acls({})) {
     const auto entry = declared_entry(acl);
     if (granted.erase(entry) == 0 || !ends(acl))
       continue;
-    if (image().declarations().find(entry)->size() == 1 && !is_maintained_by_link(image(), acl))
+    const auto is_last = image().declarations().find(entry)->size() == 1 && !is_maintained_by_link(image(), acl);
+    const auto heir = std::ranges::find_if(others, [&](const auto& other) { return depends_on(other, acl, former); });
+    if (is_last && heir != others.end()) // the ACL ends with the last actor that needs it
+      records.emplace_back(declaration_record{entry, actor_owner(heir->name), true});
+    if (is_last && heir == others.end())
       records.emplace_back(acl_record{acl, false});
     else
       records.emplace_back(declaration_record{entry, owner, false});

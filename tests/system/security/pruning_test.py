@@ -146,5 +146,77 @@ def a_grant_follows_the_principal_and_the_name():
         check_equal(principals(broker), [], "the principals")
 
 
+def counter(name, source="orders", more=""):
+    return topics(source) + f'[[actor]]\nname = "{name}"\ntype = "aggregate"\ninputs = ["{source}"]\n{more}\n'
+
+
+def actor_names(broker):
+    return sorted(row["name"] for row in broker.command("actor", "list"))
+
+
+@cases.case
+def no_grant_is_made_on_a_foreign_topic():
+    with secured() as broker:
+        for topic in ("copier-replay", "second-replay"):
+            broker.create_topic(topic)
+            broker.produce(topic, ["mine"])
+        text = topics("orders", "copies", "dead") + copier(more='principal = "User:app"\ndead_letter_topic = "dead"')
+        check_contains(apply(broker, "app.toml", text).err, "leaves out the topic 'copier-replay'")
+        check_equal("-replay" in broker.run("acl", "list").out, False, "an ACL on the foreign topic")
+        broker.run("topic", "delete", "copier-replay", "--yes")
+        apply(broker, "app.toml", text)
+        check_contains(broker.run("acl", "list").out, "copier-replay")
+        broker.run("actor", "rename", "copier", "second")
+        check_equal("-replay" in broker.run("acl", "list").out, False, "an ACL on the foreign topic of the new name")
+
+
+@cases.case
+def a_grant_ends_with_the_last_actor_that_needs_it():
+    with secured() as broker:
+        both, plain = topics("orders", "copies"), copier("plain").replace("grant_acls = true", "")
+        for delete in (
+            lambda: broker.run("actor", "delete", "copier", "--yes"),
+            lambda: apply(broker, "app.toml", both, "--prune"),
+        ):
+            apply(broker, "app.toml", both + copier())
+            apply(broker, "plain.toml", plain)
+            delete()
+            check_contains(apply(broker, "plain.toml", plain, "--prune").out, "No changes")
+            check_equal(len(broker.command("acl", "list")), 2, "the ACLs on the input and the output")
+            broker.run("actor", "delete", "plain", "--yes")
+            check_equal(principals(broker), [], "the principals")
+
+
+@cases.case
+def a_plan_names_the_file_whose_actor_or_user_it_overwrites():
+    with secured() as broker:
+        apply(broker, "one.toml", counter("totals") + access("ada"))
+        second = broker.folder / "two.toml"
+        second.write_text(counter("totals", "pay") + access("ada"))
+        env = {"PASSWORD": "another-password"}
+        shown = broker.run("plan", second, env=env).out
+        check_contains(shown, *(f"overwrites the {kind} that {broker.folder}/one.toml" for kind in ("actor", "user")))
+        check_contains(broker.refused("apply", second, env=env), "nothing was changed", "--yes")
+        own = apply(broker, "one.toml", counter("totals", more="max_attempts = 5") + access("ada"))
+        check_equal("overwrites" in own.out, False, "a warning for the file's own actor")
+
+
+@cases.case
+def a_former_name_can_be_used_again():
+    with secured() as broker:
+        apply(broker, "one.toml", counter("old"))
+        broker.produce("orders", ["ada:1"], "-k", ":")
+        broker.run("actor", "wait", "old")
+        renamed = counter("new", more='renamed_from = "old"')
+        apply(broker, "one.toml", renamed)
+        second = broker.folder / "two.toml"
+        second.write_text(counter("old", "pay"))
+        check_contains(broker.run("apply", second, code=1).text, "takes over the state in old-changelog", "--yes")
+        broker.run("apply", second, "--yes")
+        check_contains(apply(broker, "one.toml", renamed, "--prune").text, "is ignored", "No changes")
+        check_contains(apply(broker, "three.toml", counter("third", "manual", 'renamed_from = "old"')).err, "two.toml")
+        check_equal(actor_names(broker), ["new", "old", "third"], "the actors")
+
+
 if __name__ == "__main__":
     main(cases)
