@@ -155,22 +155,21 @@ def stored_level(one):
 
 
 def feature_levels(broker):
-    """The finalized level of each feature, as the first node reports it."""
+    """The level of each finalized feature, as the first node reports it."""
     request = flexible_wire.request({"client": str, "version": str}, {"client": "tests", "version": "1"})
     with nodes_of(broker)[0].connect(60) as c:
         reader = c.call(wire.API_VERSIONS, 3, request)
     check_equal(reader.number("h"), 0, "error of ApiVersions")
     flexible_wire.decode([{"key": "h", "min": "h", "max": "h"}], reader)
     reader.number("i")  # throttle_ms
-    supported_tag, finalized_tag, levels = 0, 2, {}
+    finalized_tag = 2
     for _ in range(reader.number("B")):
         tag, size = reader.number("B"), read_size(reader) + 1
-        if tag not in (supported_tag, finalized_tag):
-            reader.take(size)
-            continue
-        for feature in flexible_wire.decode([{"name": str, "first": "h", "second": "h"}], reader):
-            levels[feature["name"]] = feature["first"] if tag == finalized_tag else 0
-    return levels
+        if tag == finalized_tag:
+            features = flexible_wire.decode([{"name": str, "max": "h", "min": "h"}], reader)
+            return {feature["name"]: feature["max"] for feature in features}
+        reader.take(size)
+    return {}
 
 
 def raise_features(broker, levels):

@@ -24,7 +24,7 @@ cases = Cases("release-data")
 
 def other_features(release):
     """The levels that the release has finalized beside metadata.version."""
-    levels = {"group.version": 0, "share.version": 0, "streams.version": 0, "transaction.version": 0}
+    levels = {}
     if release >= released.SECOND:
         levels |= {"group.version": 1, "share.version": 1, "transaction.version": 2}
     if release >= released.FOURTH:
