@@ -203,7 +203,7 @@ def a_plan_names_the_file_whose_actor_or_user_it_overwrites():
 
 @cases.case
 def a_former_name_can_be_used_again():
-    with secured() as broker:
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
         apply(broker, "one.toml", counter("old"))
         broker.produce("orders", ["ada:1"], "-k", ":")
         broker.run("actor", "wait", "old")
@@ -216,6 +216,20 @@ def a_former_name_can_be_used_again():
         check_contains(apply(broker, "one.toml", renamed, "--prune").text, "is ignored", "No changes")
         check_contains(apply(broker, "three.toml", counter("third", "manual", 'renamed_from = "old"')).err, "two.toml")
         check_equal(actor_names(broker), ["new", "old", "third"], "the actors")
+
+
+@cases.case
+def an_interrupted_rename_is_continued():
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
+        apply(broker, "one.toml", counter("old"))
+        broker.produce("orders", ["ada:1"], "-k", ":")
+        broker.run("actor", "wait", "old")
+        # This leaves what an interruption would: the old actor, and its paused copy.
+        broker.run("actor", "pause", "old")
+        broker.run("actor", "rename", "old", "new")
+        apply(broker, "one.toml", counter("old"))
+        check_contains(apply(broker, "one.toml", counter("new", more='renamed_from = "old"')).out, "renamed from old")
+        check_equal(actor_names(broker), ["new"], "the actors")
 
 
 if __name__ == "__main__":
