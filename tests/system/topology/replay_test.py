@@ -159,6 +159,7 @@ def waiting_letters_follow_a_rename_and_do_not_reach_a_new_actor_of_the_old_name
     broker.run("actor", "replay", "first", deadline_s=90)
     broker.run("actor", "rename", "first", "second", deadline_s=90)
     broker.run("actor", "resume", "second")
+    broker.run("topic", "delete", "first-changelog", "first-repartition", "--yes")
     deploy(broker, "first", COUNTING, "", False)
     broker.run("actor", "replay", "first", deadline_s=90)
     for name in ("first", "second"):
