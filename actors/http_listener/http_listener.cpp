@@ -52,6 +52,7 @@ using metadata::quota_type;
 constexpr admin::listener_names log_names{"http_listener", "http"};
 /// For load balancers, which may not reach the admin listener.
 constexpr std::string_view ready_path = "/health/ready";
+constexpr std::string_view no_metadata_yet = "the node has not loaded its metadata yet";
 /// A header has room for cookies and the id of an event. Every route answers by its own timeout.
 constexpr http::http_limits request_limits{.header_max_bytes = 32 * limits::kib,
                                            .body_max_bytes = body_max_bytes,
@@ -173,8 +174,12 @@ public:
   }
 
   void handle(http_request request, http::responder respond) override {
-    if (is_probe(request))
-      return respond(admin::public_health_page(settings_.node, request).value());
+    if (is_probe(request)) {
+      auto page = admin::public_health_page(settings_.node, request).value();
+      // The node can be ready before its metadata has reached this listener.
+      const auto is_early = page.status == 200 && image->cluster_id().empty();
+      return respond(is_early ? admin::refusal(503, no_metadata_yet) : std::move(page));
+    }
     if (request.method == "OPTIONS")
       return respond({204});
     const auto found = route_of(request);
@@ -283,7 +288,7 @@ private:
     if (login)
       return serve(std::move(received));
     if (context_.image->cluster_id().empty())
-      return respond(admin::refusal(503, "the node has not loaded its metadata yet"));
+      return respond(admin::refusal(503, no_metadata_yet));
     held = std::make_shared<request_holdings>();
     if (!reserve_memory(context_, request, request_cost_bytes(request, 1), *held, respond))
       return;
