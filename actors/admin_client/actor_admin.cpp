@@ -1,6 +1,8 @@
 #include "actors/admin_client/actor_admin.hpp"
 
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/admin_client/retired_letters.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/partition_growth.hpp"
@@ -204,8 +206,21 @@ void retire_dead_letters(admin_client& admin, const metadata::actor_definition& 
     return;
   auto ends =
       admin.list_offsets(actor.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{});
-  if (std::erase_if(ends, [](const auto& one) { return one.second == offset{0}; }); !ends.empty())
-    (void)admin.commit_offsets(actor.name + "-replay", {{actor.dead_letter_topic, ends}});
+  client::offset_map marks;
+  for (const auto& [partition, end] : ends)
+    if (end != offset{0}) {
+      auto& mark = marks[{actor.dead_letter_topic, partition}];
+      mark.next = end;
+      mark.metadata = retired_letters_mark;
+    }
+  if (marks.empty())
+    return;
+  const auto group = retired_letters_group(actor.name);
+  const auto commits = fetch_group_commits(admin, group, false);
+  auto is_mark = [](const auto& commit) { return commit.second.metadata == retired_letters_mark; };
+  // An actor of the group's name may not have committed yet.
+  if (commits && std::ranges::all_of(*commits, is_mark) && !find_actor(admin, group))
+    (void)store_group_commits(admin, group, marks);
 }
 
 } // namespace

@@ -3,6 +3,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/placement/report.hpp"
 
 #include <algorithm>
@@ -75,9 +76,18 @@ void check_actor_names(const desired_state& desired, const cluster_state& actual
   auto actors = desired.actors;
   actors.insert(actual.actors.begin(), actual.actors.end());
   std::map<std::string, std::string> changelog_owners;
-  for (const auto& [name, actor] : actors)
-    if (!actor.is_queue())
-      changelog_owners.emplace(metadata::changelog_topic(name), name);
+  std::map<std::string, std::string> replay_owners;
+  for (const auto& [name, actor] : actors) {
+    if (actor.is_queue())
+      continue;
+    changelog_owners.emplace(metadata::changelog_topic(name), name);
+    // A topic of that name that no definition has named so far may be the one that a replay has created.
+    const auto replays = metadata::owned_topic(name, metadata::topic_role::replay);
+    auto names_it = [&](const auto& one) { return metadata::names_topic(one.second, replays); };
+    if (!actor.dead_letter_topic.empty() && actual.actors.contains(name) && actual.topics.contains(replays)
+        && std::ranges::none_of(actual.actors, names_it))
+      replay_owners.emplace(replays, name);
+  }
   // Blames the first actor if the file declares it, else the second.
   auto conflict = [&](const std::string& first, const std::string& key, const std::string& second,
                       const std::string& what, const std::string& hint) {
@@ -94,6 +104,9 @@ void check_actor_names(const desired_state& desired, const cluster_state& actual
       if (auto owner = changelog_owners.find(topic); owner != changelog_owners.end())
         conflict(name, key, owner->second, what,
                  "it holds the state of actor '" + owner->second + "'; rename the topic or that actor");
+      else if (auto reader = replay_owners.find(topic); reader != replay_owners.end())
+        conflict(name, key, reader->second, what,
+                 "that name is for the replayed dead letters of actor '" + reader->second + "'; use another topic");
       else if (metadata::is_internal_topic(topic))
         conflict(name, key, name, what, "only the cluster writes to an internal topic");
     }

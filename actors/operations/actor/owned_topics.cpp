@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/retired_letters.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/topic_references.hpp"
@@ -201,7 +202,11 @@ result<void> check_no_other_writer(admin_client& admin, const std::string& actor
 }
 
 result<client::offset_map> former_letter_positions(admin_client& admin, const std::string& actor) {
-  return or_empty_list(fetch_group_commits(admin, actor + "-replay", false));
+  auto commits = or_empty_list(fetch_group_commits(admin, admin_requests::retired_letters_group(actor), false));
+  if (commits)
+    std::erase_if(*commits,
+                  [](const auto& one) { return one.second.metadata != admin_requests::retired_letters_mark; });
+  return commits;
 }
 
 result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
@@ -252,6 +257,11 @@ result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::strin
   auto is_recorded = found.and_then([&](const auto&) { return has_recorded_owner(admin, topic); });
   if (!is_recorded)
     return fail(std::move(is_recorded));
+  auto claimant = *is_recorded ? result<std::string>{} : find_claimant(admin, actor, {*role, topic, found->id});
+  if (!claimant)
+    return fail(std::move(claimant));
+  if (!claimant->empty())
+    return fail(errc::in_use, "topic '" + topic + "' is used by " + *claimant + ": change or delete that first");
   topic_adoption plan{actor, *role, std::move(*found), *is_recorded};
   auto allowed = plan.is_owned ? result<void>{} : store_owner(admin, actor, *role, true);
   if (!allowed && allowed.error() == errc::invalid_config)

@@ -153,6 +153,36 @@ def a_new_actor_gets_no_letter_of_a_deleted_one_of_its_name(broker):
 
 
 @cases.case
+def a_consumer_group_named_like_the_replays_is_neither_read_nor_moved(broker):
+    def offsets():
+        return broker.run("group", "offsets", "near-replay").out
+
+    make_letters(broker, "near", STATELESS)
+    broker.run("group", "reset-offsets", "near-replay", "--topic", "near-dead", "--to", "end")
+    check_replay(broker, "near")
+    broker.run("group", "reset-offsets", "near-replay", "--topic", "near-dead", "--to", 0)
+    before = offsets()
+    broker.run("actor", "delete", "near", "--delete-state", "--yes", deadline_s=90)
+    check_equal(offsets(), before, "the offsets of the other group")
+
+
+@cases.case
+def no_other_actor_writes_to_a_replay_topic(broker):
+    def apply_writer(topic, **options):
+        file = broker.folder / f"to-{topic}.toml"
+        file.write_text(
+            f'actor = [{{name = "to-{topic}", type = "copy", inputs = ["own-out"], outputs = ["{topic}"]}}]'
+        )
+        return broker.run("apply", file, **options)
+
+    make_letters(broker, "own", STATELESS)
+    check_replay(broker, "own")
+    check_contains(apply_writer("own-replay", code=2).err, "replayed dead letters of actor 'own'")
+    apply_writer(broker.create_topic("later-replay"))
+    check_contains(broker.refused("actor", "adopt", "later", "later-replay", "--yes"), "used by actor to-later-replay")
+
+
+@cases.case
 def waiting_letters_follow_a_rename_and_do_not_reach_a_new_actor_of_the_old_name(broker):
     make_letters(broker, "first", COUNTING)
     broker.run("actor", "pause", "first")
