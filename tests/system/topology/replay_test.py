@@ -155,14 +155,14 @@ def a_new_actor_gets_no_letter_of_a_deleted_one_of_its_name(broker):
 @cases.case
 def a_consumer_group_named_like_the_replays_is_neither_read_nor_moved(broker):
     def offsets():
-        return broker.run("group", "offsets", "near-replay").out
+        return broker.run("group", "offsets", "twin-replay").out
 
-    make_letters(broker, "near", STATELESS)
-    broker.run("group", "reset-offsets", "near-replay", "--topic", "near-dead", "--to", "end")
-    check_replay(broker, "near")
-    broker.run("group", "reset-offsets", "near-replay", "--topic", "near-dead", "--to", 0)
+    make_letters(broker, "twin", STATELESS)
+    broker.run("group", "reset-offsets", "twin-replay", "--topic", "twin-dead", "--to", "end")
+    check_replay(broker, "twin")
+    broker.run("group", "reset-offsets", "twin-replay", "--topic", "twin-dead", "--to", 0)
     before = offsets()
-    broker.run("actor", "delete", "near", "--delete-state", "--yes", deadline_s=90)
+    broker.run("actor", "delete", "twin", "--delete-state", "--yes", deadline_s=90)
     check_equal(offsets(), before, "the offsets of the other group")
 
 
