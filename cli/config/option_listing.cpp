@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 
 namespace troupe::command {
 
@@ -61,11 +62,22 @@ std::vector<config::listed_option> list_topic_options() {
   return all;
 }
 
+/// What topology::with_defaults() sets. The rows of these options have the value of a stored definition that lacks
+/// them.
+const std::map<std::string_view, std::string_view> declared_actor_defaults{
+    {"guarantee", "exactly-once; at-least-once for a queue, a file_sink, and http without outputs"},
+};
+
 std::vector<config::listed_option> list_actor_options() {
   std::vector<config::listed_option> all;
-  for (auto& option : metadata::actor_options())
-    if (!metadata::is_actor_state(option.name))
-      all.emplace_back(in_words(option)).name = config::with_underscores(option.name);
+  for (auto& option : metadata::actor_options()) {
+    if (metadata::is_actor_state(option.name))
+      continue;
+    auto& listed = all.emplace_back(in_words(option));
+    listed.name = config::with_underscores(option.name);
+    if (const auto declared = declared_actor_defaults.find(option.name); declared != declared_actor_defaults.end())
+      listed.default_value = declared->second;
+  }
   all.push_back({"grant_acls", "false", "true or false", "",
                  "Grant the actor's principal the ACLs that its definition needs. It is not part of the definition."});
   return all;

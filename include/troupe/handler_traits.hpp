@@ -56,6 +56,8 @@ struct handler_traits {
   bool runs_script = false;
   /// It is a source of the records in the files that its options name.
   bool reads_files = false;
+  /// Its results are the lines of a file that its options name.
+  bool writes_files = false;
   /// The argument of each call is an input record, which becomes a dead letter if the call is cancelled.
   bool posts_records = false;
   /// Its state is computed from its input and its options, so it does not fit other options, except `tuning_options`.

@@ -17,7 +17,7 @@ constexpr config_option actor_text(std::string_view name, std::string_view docum
   return {name, type, "", 0, 0, "", option_effect::full, documentation};
 }
 
-/// The choices are in the order of the enum, and the first is the default.
+/// The choices are in the order of the enum. The first is the value of a stored definition that lacks the option.
 constexpr config_option actor_choice(std::string_view name, std::string_view choices, std::string_view documentation) {
   return {name,         option_type::text, choices.substr(0, choices.find(',')), 0, 0, choices, option_effect::full,
           documentation};
@@ -106,6 +106,13 @@ void read_actor_member(const config_option& option, std::string_view value, T& m
 }
 
 template <class T>
+void read_actor_member(const config_option& option, std::string_view value, defaulted<T>& member) {
+  T given{};
+  read_actor_member(option, value, given);
+  member = given;
+}
+
+template <class T>
 std::string actor_member_text(const config_option& option, const T& member) {
   if constexpr (std::is_same_v<T, std::string>) {
     return member;
@@ -119,6 +126,11 @@ std::string actor_member_text(const config_option& option, const T& member) {
   } else {
     return std::string{split_list(option.choices).at(static_cast<std::size_t>(member))};
   }
+}
+
+template <class T>
+std::string actor_member_text(const config_option& option, const defaulted<T>& member) {
+  return actor_member_text(option, static_cast<T>(member));
 }
 
 result<void> check_actor_topics(const std::string& key, const std::vector<std::string>& topics) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/metadata/configs/config_option.hpp"
+#include "runtime/metadata/defaulted.hpp"
 #include <troupe/error.hpp>
 
 #include <cstdint>
@@ -27,7 +28,8 @@ enum class actor_timestamps : std::uint8_t { now, input };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
 
-/// actor_options() describes the members.
+/// actor_options() describes the members. runtime/topology/actor_defaults.hpp sets the `defaulted` ones that a file or
+/// a program leaves out.
 struct actor_definition {
   std::string name = {};
   std::string type = {};
@@ -35,7 +37,7 @@ struct actor_definition {
   std::vector<std::string> outputs = {};
   actor_placement placement = actor_placement::spread;
   std::vector<std::string> nodes = {}; ///< node names; empty: every node that has the type
-  actor_guarantee guarantee = actor_guarantee::at_least_once;
+  defaulted<actor_guarantee> guarantee = {};
   actor_restart restart = actor_restart::always;
   std::int64_t max_restarts = -1; ///< in a row; -1: no limit
   std::int64_t restart_backoff_ms = 10;
@@ -55,12 +57,12 @@ struct actor_definition {
   actor_mode mode = actor_mode::stream;
   std::int64_t instances = 1; ///< of a queue, in the whole cluster
 
-  actor_store store = actor_store::memory;
+  defaulted<actor_store> store = {};
   std::int64_t standbys = 0;
   std::vector<std::string> tables = {};
   std::int64_t table_max_bytes = 256ll << 20;
   actor_timestamps timestamps = actor_timestamps::now;
-  bool wait_for_upstream = false;
+  defaulted<bool> wait_for_upstream = {};
   std::vector<std::string> replies = {}; ///< those of the outputs that a reply-to header may name
 
   // Leaving out these two options differs from setting them to their default values.
