@@ -59,8 +59,8 @@ result<std::set<worker::record_id>> failing_records(admin_client& admin, const r
   return fetch_group_commits(admin, target.actor.name, false).map([&](const client::offset_map& commits) {
     for (const auto& [input, position] : commits) {
       auto mark = worker::parse_input_mark(position.metadata);
-      if (auto suspect = std::max(mark.suspect, mark.trying); suspect != worker::no_record)
-        found.insert({input.topic, input.partition.value(), suspect});
+      if (const auto suspect = std::max(mark.suspect, mark.trying))
+        found.insert({input.topic, input.partition.value(), *suspect});
       if (mark.timer != 0)
         found.insert({"", target.actor.placement == metadata::actor_placement::singleton ? 0 : input.partition.value(),
                       mark.timer});
@@ -95,7 +95,7 @@ void skip_timer(const worker::record_id& timer, client::offset_map& commits, cli
   for (auto& [input, position] : commits)
     if (auto mark = worker::parse_input_mark(position.metadata); input.partition.value() == timer.partition) {
       mark.skip_timer = timer.offset;
-      position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+      position.metadata = to_metadata(mark);
       changed[input] = position;
     }
 }
@@ -167,14 +167,15 @@ result<void> skip_records(admin_client& admin, const std::string& name, const st
         continue;
       }
       const client::named_partition input{record.topic, partition_id{record.partition}};
-      const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::input_mark{.unread = 1})};
+      const client::group_offset placeholder{offset{0}, no_leader_epoch,
+                                             to_metadata(worker::input_mark{.unread = true})};
       auto& position = commits->try_emplace(input, placeholder).first->second;
       auto mark = worker::parse_input_mark(position.metadata);
       mark.skip.insert(record.offset);
       if (mark.skip.size() > worker::skips_max)
         return fail(errc::too_large, "at most " + std::to_string(worker::skips_max) + " records of " + input.to_string()
                                          + " can wait to be skipped");
-      position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+      position.metadata = to_metadata(mark);
       changed[input] = position;
     }
     return store_group_commits(admin, name, changed);

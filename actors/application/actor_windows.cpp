@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::application_support {
 
@@ -13,7 +13,7 @@ result<void> store_close_request(admin_client& admin, const std::string& name, c
   auto commits = fetch_group_commits(admin, name, true);
   if (!commits)
     return fail(std::move(commits));
-  const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::input_mark{.unread = 1})};
+  const client::group_offset placeholder{offset{0}, no_leader_epoch, to_metadata(worker::input_mark{.unread = true})};
   client::offset_map changed;
   for (const auto& input : inputs) {
     auto topic = admin.describe_topic(input);
@@ -22,10 +22,8 @@ result<void> store_close_request(admin_client& admin, const std::string& name, c
     for (const auto& one : topic->partitions) {
       auto position = commits->try_emplace({input, one.partition}, placeholder).first->second;
       auto mark = worker::parse_input_mark(position.metadata);
-      auto time = time_mark_of(mark);
-      time.close_request = worker::storable(worker::event_instant{until_ms});
-      store_time_mark(time, mark);
-      position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+      mark.time.close_request = worker::storable(worker::event_instant{until_ms});
+      position.metadata = to_metadata(mark);
       changed[{input, one.partition}] = std::move(position);
     }
   }
@@ -47,7 +45,7 @@ result<void> close_windows(admin_client& admin, const std::string& name, std::in
 result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
   return fetch_group_commits(admin, name, false).map([](const client::offset_map& commits) {
     return std::ranges::any_of(commits, [](const auto& one) {
-      return time_mark_of(worker::parse_input_mark(one.second.metadata)).close_request.has_value();
+      return worker::parse_input_mark(one.second.metadata).time.close_request.has_value();
     });
   });
 }

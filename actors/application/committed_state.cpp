@@ -4,7 +4,6 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/wire/api_versions.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/blocking.hpp>
@@ -20,8 +19,8 @@ result<void> read_changelog(admin_client& admin, committed_state& state, bool is
     return fail(std::move(ends));
   state.ends = std::move(*ends);
   for (const auto& [input, position] : state.commits)
-    if (const auto mark = worker::parse_changelog_mark(position.metadata);
-        mark && mark->changelog == state.changelog->id && state.ends.contains(input.partition))
+    if (const auto mark = worker::parse_input_mark(position.metadata).changelog;
+        mark && mark->topic == state.changelog->id && state.ends.contains(input.partition))
       state.ends[input.partition] = std::max(state.ends[input.partition], mark->end);
   for (const auto& [partition, end] : state.ends) {
     auto& rows = state.rows.emplace_back();
@@ -116,8 +115,9 @@ client::offset_map with_marks(client::offset_map commits, const admin_client::to
       ends[partition.partition] = end;
   for (auto& [input, position] : commits) {
     const auto end = ends.contains(input.partition) ? ends.at(input.partition) : offset{0};
-    position.metadata =
-        worker::changelog_mark(changelog.id, end) + to_words(worker::parse_input_mark(position.metadata));
+    auto mark = worker::parse_input_mark(position.metadata);
+    mark.changelog = {changelog.id, end};
+    position.metadata = to_metadata(mark);
     if (input.topic == changelog.name) // of an actor without inputs
       position.next = end;
   }

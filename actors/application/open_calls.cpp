@@ -3,7 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::application_support {
 
@@ -77,7 +77,7 @@ result<std::vector<listed_call>> cancel_calls(admin_client& admin, const std::st
     if (calls.empty())
       return {};
     auto marked = state->commits; // the position in the dead-letter topic is not that of an instance
-    std::erase_if(marked, [](const auto& one) { return !worker::parse_changelog_mark(one.second.metadata); });
+    std::erase_if(marked, [](const auto& one) { return !worker::parse_input_mark(one.second.metadata).changelog; });
     auto offsets = [marked, changelog = *state->changelog, ends = state->ends](const auto& written) {
       return with_marks(marked, changelog, ends, written);
     };

@@ -210,7 +210,7 @@ private:
   }
 
   client::group_offset marked(const client::named_partition& input, client::group_offset position) {
-    position.metadata = to_words(processor_.crashes().mark(input, position.next));
+    position.metadata = to_metadata(processor_.crashes().mark(input, position.next));
     return position;
   }
 

@@ -12,7 +12,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <ostream>
 
@@ -114,7 +114,7 @@ std::int64_t watermark_of_actor(admin_client& admin, const std::string& name) {
         latest_ms = std::max(latest_ms, instance.watermark_ms);
   if (latest_ms < 0) // it may be paused
     for (const auto& [input, position] : fetch_group_commits(admin, name, false).value_or(client::offset_map{}))
-      if (const auto time = time_mark_of(worker::parse_input_mark(position.metadata)); time.has_record_events)
+      if (const auto time = worker::parse_input_mark(position.metadata).time; time.has_record_events)
         latest_ms = std::max(latest_ms, time.latest.value_or(worker::event_epoch).value());
   return latest_ms;
 }

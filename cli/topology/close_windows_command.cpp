@@ -9,7 +9,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/topic/discard_prompt.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::command {
 
@@ -58,7 +58,7 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
   if (!actors)
     return report(to, actors.error());
   auto is_open = [&](const auto& commit) {
-    const auto window = time_mark_of(worker::parse_input_mark(commit.second.metadata)).next_window;
+    const auto window = worker::parse_input_mark(commit.second.metadata).time.next_window;
     return window && window->start < worker::event_instant{arguments.until_ms};
   };
   std::vector<std::string> stages;

@@ -4,7 +4,6 @@
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/calls/call_schedule.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
@@ -55,7 +54,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace troupe;
   const std::string text{reinterpret_cast<const char*>(data), size};
   auto mark = worker::parse_input_mark(text);
-  CHECK(worker::parse_input_mark(to_words(mark)) == mark);
+  CHECK(worker::parse_input_mark(to_metadata(mark)) == mark);
   const auto progress = worker::parse_replay_progress(text);
   CHECK(worker::parse_replay_progress(to_words(progress)) == progress);
   const client::offset_map commit{{{}, {offset{0}, no_leader_epoch, text}}};

@@ -119,7 +119,7 @@ ROOMS = {
 # docs/design/actors.md says what belongs where.
 FOLDER_LAYERS = {
     "actors/worker": ["any_thread", "handler", "instance", "placement"],
-    "runtime/worker": ["state", "commit", "placement", "time", "asks", "failures", "calls", "intake", "progress", "rescale",
+    "runtime/worker": ["state", "placement", "time", "commit", "asks", "failures", "calls", "intake", "progress", "rescale",
                        "instance"],
 }
 

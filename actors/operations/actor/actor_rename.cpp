@@ -164,8 +164,9 @@ private:
     }
     for (auto& [input, position] : commits) {
       auto mark = worker::parse_input_mark(position.metadata);
+      mark.changelog.reset();
       mark.renamed = origin_;
-      position.metadata = to_words(mark);
+      position.metadata = to_metadata(mark);
     }
     write.offsets = [commits, letters, changelog = *changelog](const auto& written) {
       auto all = changelog ? application_support::with_marks(commits, *changelog, {}, written) : commits;
@@ -205,11 +206,13 @@ private:
         return fail(std::move(ends));
       for (const auto& [partition, end] : *ends) {
         const auto [position, is_new] = commits.try_emplace({topic, partition}, client::group_offset{offset{0}});
-        auto mark = is_new ? worker::input_mark{.unread = 1} : worker::parse_input_mark(position->second.metadata);
+        auto mark = is_new ? worker::input_mark{.unread = true} : worker::parse_input_mark(position->second.metadata);
+        mark.changelog.reset();
         mark.renamed = origin_;
         if (end > position->second.next)
           mark.former_names[origin_] = end.value();
-        position->second.metadata = to_words(mark) + to_words(worker::parse_replay_progress(position->second.metadata));
+        position->second.metadata =
+            to_metadata(mark) + to_words(worker::parse_replay_progress(position->second.metadata));
       }
     }
     return {};
@@ -283,7 +286,8 @@ private:
         commits[{new_topic, partition}] = {offset{0}};
       if (before_cut > 0)
         commits[{new_topic, partition}] = {
-            offset{0}, no_leader_epoch, to_words(worker::input_mark{.cuts = {{worker::forwarded_stage, before_cut}}})};
+            offset{0}, no_leader_epoch,
+            to_metadata(worker::input_mark{.cuts = {{worker::forwarded_stage, before_cut}}})};
     }
     return {};
   }

@@ -7,8 +7,8 @@
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
-#include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::operations {
 
@@ -35,7 +35,7 @@ result<void> grow_topic(admin_client& admin, const std::string& name, std::int32
 }
 
 client::group_offset unread_position() {
-  return {offset{0}, no_leader_epoch, to_words(worker::input_mark{.unread = 1})};
+  return {offset{0}, no_leader_epoch, to_metadata(worker::input_mark{.unread = true})};
 }
 
 result<void> require_keyed_type(admin_client& admin, const metadata::actor_definition& actor) {
@@ -63,7 +63,7 @@ void change_marks(client::offset_map& commits, const Change& change) {
   for (auto& [input, position] : commits) {
     auto mark = worker::parse_input_mark(position.metadata);
     change(mark);
-    position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+    position.metadata = to_metadata(mark);
   }
 }
 
@@ -75,12 +75,8 @@ void change_cuts(client::offset_map& commits, const Change& change) {
 /// Calls and timers move with their keys, so any instance may hold the oldest one until it commits.
 void share_held_work(client::offset_map& commits) {
   std::optional<worker::wall_instant> oldest;
-  change_marks(commits, [&](const auto& mark) { oldest = worker::earlier_of(oldest, time_mark_of(mark).held_since); });
-  change_marks(commits, [&](auto& mark) {
-    auto time = time_mark_of(mark);
-    time.held_since = oldest;
-    store_time_mark(time, mark);
-  });
+  change_marks(commits, [&](const auto& mark) { oldest = worker::earlier_of(oldest, mark.time.held_since); });
+  change_marks(commits, [&](auto& mark) { mark.time.held_since = oldest; });
 }
 
 /// With lanes, a stage that one instance has left is over for all, even if the others were stopped before they saw it.

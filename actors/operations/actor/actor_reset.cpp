@@ -5,7 +5,7 @@
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::operations {
 
@@ -94,15 +94,16 @@ result<void> check_may_empty_topics(admin_client& admin, const actor_reset& plan
 /// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
 std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms) {
   const auto mark = worker::parse_input_mark(before.metadata);
-  return to_words(worker::input_mark{
+  return to_metadata(worker::input_mark{
       .reset = reset_ms, .failed_asks = mark.failed_asks, .answered = std::max(mark.answered, before.next.value())});
 }
 
 /// The watermark starts again with the state.
 std::string words_without_time(const client::group_offset& before) {
   auto mark = worker::parse_input_mark(before.metadata);
-  worker::forget_event_times(mark);
-  return to_words(mark);
+  mark.changelog.reset();
+  mark.forget_event_times();
+  return to_metadata(mark);
 }
 
 std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {

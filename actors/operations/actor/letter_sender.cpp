@@ -197,7 +197,7 @@ private:
     progress.sent[run_.terms] = std::max(progress.sent[run_.terms], next.value());
     progress.trim(position.next.value());
     if (position.next < end_)
-      position.metadata = to_words(mark_) + to_words(progress);
+      position.metadata = to_metadata(mark_) + to_words(progress);
     transaction.offsets = [all = client::offset_map{{letters_, position}}](const auto&) { return all; };
     return application_support::write_atomically(run_.admin, std::move(transaction)).map([&] {
       committed_ = position;

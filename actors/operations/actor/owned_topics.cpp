@@ -7,7 +7,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/topic_references.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 
 namespace troupe::operations {
@@ -140,11 +140,8 @@ result<void> refer_to_topic(admin_client& admin, const topic_adoption& plan) {
     for (const auto& [partition, start] : *starts)
       commits->try_emplace({plan.topic.name, partition}, client::group_offset{start});
   }
-  for (auto& [input, position] : *commits) {
-    // Only the first word is replaced. The others belong to the instances and to `troupe actor replay`.
-    const auto words = position.metadata.substr(std::min(position.metadata.find(' '), position.metadata.size()));
-    position.metadata = worker::changelog_mark(plan.topic.id, offset{0}) + words;
-  }
+  for (auto& [input, position] : *commits)
+    position.metadata = worker::with_changelog(position.metadata, {plan.topic.id, offset{0}});
   return store_group_commits(admin, plan.actor, *commits);
 }
 

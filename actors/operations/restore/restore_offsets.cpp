@@ -2,7 +2,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::operations {
 
@@ -78,16 +78,16 @@ private:
 
   /// A restored changelog has a new topic id. With the old one, the actor would report its state as lost.
   result<std::string> renamed_mark(partition_id input, const std::string& metadata) {
-    auto mark = worker::parse_changelog_mark(metadata);
-    if (!mark || !planned_ids_.contains(mark->changelog))
+    auto mark = worker::parse_input_mark(metadata).changelog;
+    if (!mark || !planned_ids_.contains(mark->topic))
       return metadata;
-    auto name = new_names_.find(mark->changelog);
+    auto name = new_names_.find(mark->topic);
     if (name == new_names_.end())
       return fail(errc::not_found, "its changelog is not ready");
     const auto& changelog = topics_.at(name->second);
     auto partition = input.value() < std::ssize(changelog.partitions) ? input : partition_id{0};
     return end_of(changelog.name, partition).map([&](offset end) {
-      return worker::changelog_mark(changelog.id, std::min(mark->end, end)) + mark->words;
+      return worker::with_changelog(metadata, {changelog.id, std::min(mark->end, end)});
     });
   }
 

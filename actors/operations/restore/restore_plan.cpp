@@ -7,7 +7,7 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
 
 namespace troupe::operations {
@@ -80,8 +80,8 @@ private:
   /// An actor that is newer than the snapshot refuses to continue at these offsets without its state.
   void note_unknown_state(const std::string& name, const group_plan& group) {
     auto has_unknown_mark = [this](const auto& one) {
-      auto mark = worker::parse_changelog_mark(one.second.metadata);
-      return mark && source_.stored.snapshot.image->find_topic(mark->changelog) == nullptr;
+      auto mark = worker::parse_input_mark(one.second.metadata).changelog;
+      return mark && source_.stored.snapshot.image->find_topic(mark->topic) == nullptr;
     };
     if (std::ranges::any_of(group.offsets, has_unknown_mark))
       plan_.notes.push_back("group '" + name + "' belongs to an actor whose state is not in the snapshot: "

@@ -1,7 +1,7 @@
 #include "actors/operations/restore/saved_offsets.hpp"
 
 #include "runtime/record/record_view.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <set>
 
@@ -34,8 +34,8 @@ void replay_share_start(const coordinator::share_record& one, saved_group& group
 
 std::optional<state_position> state_position_of(const backup& source, const coordinator::partition_name& input,
                                                 std::string_view metadata) {
-  auto mark = worker::parse_changelog_mark(metadata);
-  const auto* changelog = mark ? source.snapshot.image->find_topic(mark->changelog) : nullptr;
+  auto mark = worker::parse_input_mark(metadata).changelog;
+  const auto* changelog = mark ? source.snapshot.image->find_topic(mark->topic) : nullptr;
   if (!changelog)
     return std::nullopt;
   auto stored = source.topics.find(changelog->name);
@@ -47,8 +47,8 @@ std::optional<state_position> state_position_of(const backup& source, const coor
 bool has_unknown_changelog(const backup& source, const std::string& name, const saved_group& group) {
   const auto& image = *source.snapshot.image;
   return image.actors().contains(name) && std::ranges::any_of(group.offsets, [&](const auto& one) {
-           auto mark = worker::parse_changelog_mark(one.second.chosen().metadata);
-           return mark && !image.find_topic(mark->changelog);
+           auto mark = worker::parse_input_mark(one.second.chosen().metadata).changelog;
+           return mark && !image.find_topic(mark->topic);
          });
 }
 

@@ -49,9 +49,8 @@ private:
       const auto forwarded = std::max(commits->at(input).next.value(), mark.lanes[lane]);
       found_.ends.gauges[input].done = forwarded;
       activity[input.partition] += forwarded;
-      found_.times.latest = std::max(found_.times.latest, latest_event_time(mark));
-      const auto time = time_mark_of(mark);
-      lone = std::max(lone, {time.lone_while, time.leap});
+      found_.times.latest = std::max(found_.times.latest, mark.latest_event_time());
+      lone = std::max(lone, {mark.time.lone_while, mark.time.leap});
       cuts = std::move(mark.cuts);
     }
     const auto [lone_while, leap] = lone;

@@ -2,8 +2,7 @@
 
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/link_state.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::worker {
 
@@ -11,7 +10,7 @@ namespace {
 
 /// An instance writes this while NAME-repartition exists and is not its repartition topic, such as a former input.
 bool disowns_repartition_topic(const client::group_offset& position) {
-  return time_mark_of(parse_input_mark(position.metadata)).is_direct;
+  return parse_input_mark(position.metadata).time.is_direct;
 }
 
 } // namespace
@@ -29,8 +28,8 @@ std::optional<role_topic> find_role_topic(const metadata::metadata_image& image,
 
 bool commits_refer_to(const client::offset_map& commits, const role_topic& topic) {
   auto has_its_id = [&](const auto& commit) {
-    const auto mark = parse_changelog_mark(commit.second.metadata);
-    return mark && (mark->changelog == topic.id || mark->changelog == topic.source_id);
+    const auto mark = parse_input_mark(commit.second.metadata).changelog;
+    return mark && (mark->topic == topic.id || mark->topic == topic.source_id);
   };
   if (std::ranges::any_of(commits, has_its_id))
     return true;

@@ -10,7 +10,7 @@
 #include "actors/worker/instance/rescale_gate.hpp"
 #include "actors/worker/instance/state_checks.hpp"
 #include "actors/worker/instance/task_runner.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/instance/instance_offsets.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/invariants.hpp"
@@ -136,7 +136,8 @@ private:
     if (!has_commit_ && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
         && !settings_.deleted_changelog.is_zero()) {
       // Its commit was deleted with the changelog. The new one makes the loss outlive this process.
-      commit.begin()->second.metadata = changelog_mark(settings_.deleted_changelog, offset{1});
+      commit.begin()->second.metadata =
+          to_metadata({.changelog = changelog_mark{settings_.deleted_changelog, offset{1}}});
       return ask<client::offsets_committed>(settings_.member, client::commit_offsets{commit},
                                             [this](const auto& outcome) {
                                               if (!failed("commit", outcome.what))
@@ -382,11 +383,13 @@ private:
       mark.cuts = rescale_.cuts_of(input);
       if (is_changelog(input.topic)) {
         position.next = changelog_end_;
-        mark.unread = 0;
+        mark.unread = false;
       }
       // A singleton's other partitions may get instances of their own, which start with an empty changelog partition.
       auto end = input.partition == changelog_.partition ? changelog_end_ : offset{0};
-      position.metadata = (actor_.has_changelog() ? changelog_mark(settings_.changelog, end) : "") + to_words(mark);
+      if (actor_.has_changelog())
+        mark.changelog = {settings_.changelog, end};
+      position.metadata = to_metadata(mark);
     }
     return all;
   }

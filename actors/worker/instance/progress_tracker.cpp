@@ -35,7 +35,7 @@ constexpr std::int64_t scanned_import_wait_ms = 1'000;
 time_mark joined_marks(const client::offset_map& committed, std::int64_t restart_epoch) {
   time_mark all;
   for (const auto& [input, position] : committed) {
-    const auto mark = time_mark_of(parse_input_mark(position.metadata));
+    const auto mark = parse_input_mark(position.metadata).time;
     for (const auto time : {&time_mark::latest, &time_mark::leap, &time_mark::lone_while, &time_mark::closed_until,
                             &time_mark::close_request, &time_mark::cycling_since, &time_mark::output_floor})
       all.*time = std::max(all.*time, mark.*time);
@@ -190,7 +190,7 @@ void progress_tracker::start_scan(instance_time& time) {
       const auto& partition = lanes_->partition(input);
       settings = partition.settings();
       position.next = partition.position().next;
-      position.metadata = to_words({.lanes = partition.lanes_ahead_of(position.next)});
+      position.metadata = to_metadata({.lanes = partition.lanes_ahead_of(position.next)});
     } else {
       settings.input = input;
       position.next = (owner_.positions().contains(input) ? owner_.positions() : first_positions_).at(input).next;

@@ -2,7 +2,7 @@
 
 #include "actors/worker/any_thread/input_progress.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/placement/homes.hpp"
 
 namespace troupe::worker {

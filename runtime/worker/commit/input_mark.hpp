@@ -1,15 +1,15 @@
-// The words in the metadata of an input's committed offset: all that an instance remembers outside its stores.
+// The metadata of an input's committed offset: all that an instance remembers outside its stores.
 //
-//     metadata = [changelog mark] *(' ' name '=' integer)
+//     metadata = [topic id '@' offset] *(' ' name '=' integer)
 //
-// The names are those of the members below. Defaults are left out. Readers skip unknown words.
+// Only input_mark.cpp knows this text, and the name of each member. Defaults are left out. Readers skip unknown words.
 #pragma once
 
-#include <cstdint>
-#include <map>
+#include "runtime/worker/time/time_mark.hpp"
+
+#include <troupe/group_types.hpp>
+
 #include <set>
-#include <string>
-#include <string_view>
 
 namespace troupe::worker {
 
@@ -17,24 +17,34 @@ namespace troupe::worker {
 constexpr std::size_t skips_max = 100;
 constexpr std::size_t failed_ask_runs_max = 100;
 constexpr std::size_t crashed_calls_max = 20;
-constexpr std::int64_t no_record = -1;
+
+/// Where the changelog ended at a commit. A restore must get that far: a new partition leader may report an older end
+/// for a moment, and a changelog that lost records must not go unnoticed.
+struct changelog_mark {
+  topic_id topic;
+  offset end;
+
+  friend bool operator==(const changelog_mark&, const changelog_mark&) = default;
+};
 
 struct input_mark {
+  std::optional<changelog_mark> changelog{};
+
   // Crashes; see crash_tracker.hpp. The same for all inputs of an instance.
   std::int64_t starts = 0; ///< in a row, none of which caught up, lasted or ended in order
   std::int64_t faults = 0; ///< fatal signals outside a record: in a timer, start() or flush()
   std::int64_t epoch = 0;  ///< the restart_epoch under which the crashes were counted
 
   // Crashes at a record of this input.
-  std::int64_t suspect = no_record; ///< the offset of the record that `crashes` counts for
+  std::optional<std::int64_t> suspect{}; ///< the offset of the record that `crashes` counts for
   std::int64_t crashes = 0;
-  std::int64_t signal = 0;         ///< of the last crash; 0: the process ended without one that it could catch
-  std::int64_t trying = no_record; ///< committed before this record is handled alone
-  std::int64_t unread = 0;         ///< 1: the offset is a placeholder, because the input has not been read yet
-  std::set<std::int64_t> skip{};   ///< set by `troupe actor skip`; one word each
+  std::int64_t signal = 0;              ///< of the last crash; 0: the process ended without one that it could catch
+  std::optional<std::int64_t> trying{}; ///< committed before this record is handled alone
+  bool unread = false;                  ///< the offset is a placeholder, because the input has not been read yet
+  std::set<std::int64_t> skip{};        ///< set by `troupe actor skip`; one word each
 
   // Left by commands that move the actor, and by earlier releases.
-  std::int64_t time = 0;    ///< as `seen`, by releases up to 0.6.0
+  std::optional<event_instant> older_latest{}; ///< as time_mark::latest, by releases up to 0.6.0
   std::int64_t reset = 0;   ///< when `troupe actor reset` last moved the offsets; see replayed_letter.hpp
   std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
   /// Offsets by stage, each as a word such as "cut12=500"; see rescale_cuts.hpp.
@@ -57,25 +67,12 @@ struct input_mark {
   /// input_lanes.hpp.
   std::map<std::int64_t, std::int64_t> lanes{};
 
-  // The stored form of a time_mark. Use that type: time_mark.hpp explains and converts these words.
-  std::int64_t seen = 0;
-  std::int64_t leap = 0;
-  std::int64_t events = 0;
-  std::int64_t closed = 0;
-  std::int64_t shared = 0;
-  std::int64_t reached = 0;
-  std::int64_t close = 0;
-  std::int64_t open_start = 0;
-  std::int64_t open_end = 0;
-  std::int64_t dropped = 0;
-  std::int64_t dropped_epoch = 0;
-  std::int64_t lone = 0;
-  std::int64_t held = 0;
-  std::int64_t held_at = 0;
-  std::int64_t direct = 0;
-  std::int64_t cycled = 0;
-  std::int64_t floor = 0;
+  time_mark time{}; ///< the same for all inputs of an instance
 
+  /// As time_mark::latest, but also of a commit by a release up to 0.6.0.
+  std::optional<event_instant> latest_event_time() const { return std::max(time.latest, older_latest); }
+  /// For a reset of the offsets, after which the records come again.
+  void forget_event_times();
   bool has_failed_ask(std::int64_t record_offset) const;
   /// Whether the actor may have had this name when the record was written.
   bool was_named(std::string_view name, std::int64_t record_offset) const;
@@ -88,7 +85,13 @@ std::int64_t name_hash(std::string_view actor);
 
 /// Ignores whatever is not a valid word.
 input_mark parse_input_mark(std::string_view metadata);
-/// Each word starts with a space.
-std::string to_words(const input_mark& mark);
+std::string to_metadata(const input_mark& mark);
+/// Replaces only the changelog's mark, so it also keeps the words that are not those of an input_mark.
+std::string with_changelog(std::string_view metadata, const changelog_mark& changelog);
+
+/// The largest end among the marks of this changelog.
+offset marked_changelog_end(const topic_id& changelog, const client::offset_map& commit);
+/// Whether the commit has its state in a changelog that was deleted since.
+bool has_lost_changelog(const topic_id& changelog, const client::offset_map& commit);
 
 } // namespace troupe::worker

@@ -30,7 +30,7 @@ void count_crash(input_mark& record, std::int64_t record_offset, int signal) {
 }
 
 void clear_suspect(input_mark& record) {
-  record.suspect = no_record;
+  record.suspect.reset();
   record.crashes = record.signal = 0;
 }
 
@@ -38,7 +38,7 @@ void forget_below(input_mark& record, offset next) {
   if (record.suspect < next.value())
     clear_suspect(record);
   if (record.trying < next.value())
-    record.trying = no_record;
+    record.trying.reset();
   std::erase_if(record.former_names, [next](const auto& name) { return name.second <= next.value(); });
   record.skip.erase(record.skip.begin(), record.skip.lower_bound(next.value()));
 }
@@ -51,8 +51,9 @@ std::int64_t crash_tracker::attempts_allowed(bool is_certain) const {
 
 void crash_tracker::load(const client::named_partition& input, const client::group_offset& commit) {
   auto found = parse_input_mark(commit.metadata);
-  if (found.trying != no_record)
-    count_crash(found, std::exchange(found.trying, no_record), 0);
+  found.changelog.reset();
+  if (const auto tried = std::exchange(found.trying, {}))
+    count_crash(found, *tried, 0);
   if (found.epoch != policy_.epoch) {
     found.starts = found.faults > 0 ? starts_before_trial : std::min(found.starts, starts_before_trial);
     found.faults = found.crashes = 0;
@@ -76,8 +77,9 @@ input_mark crash_tracker::mark(const client::named_partition& input, offset next
   mark.timer = static_cast<std::int64_t>(crashed_timer());
   mark.skip_timer = static_cast<std::int64_t>(skipped_timer_);
   mark.calls = calls_;
-  mark.unread = mark.renamed = 0;
-  auto has_counts = mark.starts > 0 || has_faults() || mark.suspect != no_record || mark.trying != no_record;
+  mark.unread = false;
+  mark.renamed = 0;
+  auto has_counts = mark.starts > 0 || has_faults() || mark.suspect || mark.trying;
   mark.epoch = has_counts ? policy_.epoch : 0;
   return mark;
 }
@@ -158,7 +160,7 @@ crash_verdict crash_tracker::judge(const client::named_partition& input, std::in
                                  : presumed_trial,
             crash_text(record), true, 1};
   if (record.suspect > record_offset)
-    verdict.end_offset = record.suspect;
+    verdict.end_offset = *record.suspect;
   return verdict;
 }
 
@@ -170,8 +172,8 @@ failed_records crash_tracker::dead_letters(const client::named_partition& input)
   const auto& record = found->second;
   for (auto skipped : record.skip)
     dead[skipped] = {skipped == record.suspect ? record.crashes : 0, skipped_text, true};
-  if (record.suspect != no_record && is_exhausted(record) && policy_.has_dead_letters)
-    dead[record.suspect] = {record.crashes, crash_text(record), true};
+  if (record.suspect && is_exhausted(record) && policy_.has_dead_letters)
+    dead[*record.suspect] = {record.crashes, crash_text(record), true};
   return dead;
 }
 
@@ -182,11 +184,11 @@ void crash_tracker::try_alone(const client::named_partition& input, std::int64_t
 
 void crash_tracker::cancel_try() {
   for (auto& [input, record] : records_)
-    record.trying = no_record;
+    record.trying.reset();
 }
 
 bool crash_tracker::is_trying() const {
-  return std::ranges::any_of(records_, [](const auto& one) { return one.second.trying != no_record; });
+  return std::ranges::any_of(records_, [](const auto& one) { return one.second.trying.has_value(); });
 }
 
 void crash_tracker::survived(std::uint64_t handled) {
@@ -194,8 +196,8 @@ void crash_tracker::survived(std::uint64_t handled) {
   if (handled > 0) // an instance that makes progress never fails for its starts
     starts_ = std::min(starts_, starts_before_trial);
   for (auto& [input, record] : records_)
-    if (record.trying != no_record) {
-      if (std::exchange(record.trying, no_record) == record.suspect)
+    if (record.trying) {
+      if (std::exchange(record.trying, {}) == record.suspect)
         clear_suspect(record);
       has_changed_ = true;
     }

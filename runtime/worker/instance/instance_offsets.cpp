@@ -8,7 +8,7 @@ void instance_offsets::load(client::offset_map committed, const client::partitio
   positions_ = std::move(committed);
   for (const auto& input : partitions) {
     const auto [position, is_new] = positions_.try_emplace(input, client::group_offset{offset{0}});
-    marks_[input] = is_new ? input_mark{.unread = 1} : parse_input_mark(position->second.metadata);
+    marks_[input] = is_new ? input_mark{.unread = true} : parse_input_mark(position->second.metadata);
   }
 }
 
@@ -37,10 +37,10 @@ void instance_offsets::note_truncation(const client::named_partition& input, off
 void instance_offsets::move_to(const client::offset_map& handled, const time_mark& time, intake* lanes) {
   for (const auto& [input, position] : handled) {
     positions_[input] = position;
-    marks_[input].unread = 0;
+    marks_[input].unread = false;
   }
   for (auto& [input, mark] : marks_) {
-    store_time_mark(time, mark);
+    mark.time = time;
     mark.lanes = lanes != nullptr ? lanes->partition(input).lanes_ahead_of(positions_.at(input).next) : lane_offsets{};
   }
   for (const auto& [start, length] : std::exchange(uncommitted_runs_, {})) {
@@ -57,7 +57,7 @@ input_mark instance_offsets::mark(const client::named_partition& input, const cr
   auto mark = crashes.mark(input, next);
   mark.unread = own.unread;
   mark.lanes = own.lanes;
-  store_time_mark(time_mark_of(own), mark);
+  mark.time = own.time;
   mark.failed_asks = own.failed_asks;
   mark.answered = own.answered > next.value() ? own.answered : 0;
   return mark;

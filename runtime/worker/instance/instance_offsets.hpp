@@ -17,7 +17,7 @@ public:
   void load(client::offset_map committed, const client::partition_set& partitions);
   const client::offset_map& positions() const noexcept { return positions_; }
   /// Whether its offset is a placeholder.
-  bool is_unread(const client::named_partition& input) const { return marks_.at(input).unread != 0; }
+  bool is_unread(const client::named_partition& input) const { return marks_.at(input).unread; }
 
   /// Notes which asks have failed. That becomes part of the marks with the next move_to().
   void note_step(const handler_step& step);

@@ -159,7 +159,8 @@ bool stream_machine::run_times() {
     return false;
   const batch_cursor first{slices.front()};
   step_request request{.what = step_kind::times, .dead_letters = dead_letters(slices.front().input)};
-  request.dead_letters.try_emplace(crashes_.mark(slices.front().input, offset{0}).suspect);
+  if (const auto suspect = crashes_.mark(slices.front().input, offset{0}).suspect)
+    request.dead_letters.try_emplace(*suspect);
   request.slices = std::make_shared<const std::vector<input_slice>>(std::move(slices));
   run(std::move(request), first);
   return true;

@@ -63,7 +63,7 @@ std::string with_lanes_up_to(const std::string& metadata, offset end) {
     return metadata;
   for (auto& [id, next] : mark.lanes)
     next = std::min(next, end.value());
-  return metadata.substr(0, metadata.find(' ')) + to_words(mark);
+  return to_metadata(mark);
 }
 
 // --- one lane ---

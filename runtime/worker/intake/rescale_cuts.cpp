@@ -30,7 +30,7 @@ void add_stage(client::offset_map& commits, std::int32_t stage, const partition_
       mark.cuts.try_emplace(stage, read->second);
     for (const auto pending : stages)
       mark.cuts.try_emplace(pending, position.next.value());
-    position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+    position.metadata = to_metadata(mark);
   }
 }
 

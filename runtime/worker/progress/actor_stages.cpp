@@ -114,7 +114,7 @@ progress_stage closing_stage(const actor_view& actor) {
     return progress_gauge{.goal = followed.value_or(event_epoch).value(), .done = done_before(work.open_from)};
   });
   for (const auto& [input, mark] : current_marks(actor))
-    if (const auto window = time_mark_of(mark).next_window)
+    if (const auto window = mark.time.next_window)
       stage.open.insert({window->start, window->end});
   return stage;
 }
@@ -135,11 +135,11 @@ std::optional<work_by_instance> committed_work(const actor_view& actor, wall_ins
   if (!actor.commits)
     return std::nullopt;
   const auto marks = current_marks(actor);
-  const auto is_shared = std::ranges::any_of(marks, [](const auto& one) { return time_mark_of(one.second).is_shared; });
+  const auto is_shared = std::ranges::any_of(marks, [](const auto& one) { return one.second.time.is_shared; });
   work_by_instance all;
   for (const auto& [input, mark] : marks) {
     all[input] = committed_work(mark, now);
-    if (is_shared && mark.unread != 0) // a rescale may have given windows to a new instance
+    if (is_shared && mark.unread) // a rescale may have given windows to a new instance
       all[input].settled = {};
   }
   return all;
@@ -149,8 +149,7 @@ bool reads_repartition_topic(const actor_view& actor) {
   if (!actor.commits)
     return true;
   return std::ranges::any_of(actor.repartition, [&](const auto& one) { return actor.commits->contains(one); })
-         && std::ranges::none_of(current_marks(actor),
-                                 [](const auto& one) { return time_mark_of(one.second).is_direct; });
+         && std::ranges::none_of(current_marks(actor), [](const auto& one) { return one.second.time.is_direct; });
 }
 
 std::vector<progress_stage> stages_of(const actor_view& actor, const listed_ends& listed) {

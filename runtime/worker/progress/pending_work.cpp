@@ -76,7 +76,7 @@ pending_work decode_pending_work(std::string_view row) {
 }
 
 pending_work committed_work(const input_mark& mark, wall_instant now) {
-  const auto time = time_mark_of(mark);
+  const auto time = mark.time;
   // Work that was made by a clock that is ahead of the reader's must count too.
   pending_work work{.now = std::max(now, time.committed_at.value_or(now)),
                     .held_since = time.held_since,

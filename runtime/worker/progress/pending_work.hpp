@@ -1,6 +1,7 @@
 // The work that an instance holds for the input that it has committed. Its commits carry it, and it can be asked. Pure.
 #pragma once
 
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/time/time_tables.hpp"
 
 namespace troupe::worker {

@@ -1,10 +1,7 @@
 // What an instance's commit says about time: to itself after a restart, to the other instances, and to later actors.
-//
-// It is stored as words in the metadata of each input's offset. input_mark holds those words as integers, with 0 for
-// "none"; only time_mark.cpp knows which word stands for which member.
+// It is stored as part of each input_mark.
 #pragma once
 
-#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/time/clocks.hpp"
 
 namespace troupe::worker {
@@ -12,6 +9,8 @@ namespace troupe::worker {
 struct open_window {
   event_instant start;
   event_instant end;
+
+  friend bool operator==(const open_window&, const open_window&) = default;
 };
 
 struct time_mark {
@@ -36,6 +35,8 @@ struct time_mark {
   // Set by output_rules::store(), from metadata.version 15 on.
   std::optional<event_instant> cycling_since{}; ///< when it has first sent a record round a cycle
   std::optional<event_instant> output_floor{};  ///< no output inherits an earlier time
+
+  friend bool operator==(const time_mark&, const time_mark&) = default;
 };
 
 /// The nearest time that a word can hold.
@@ -43,14 +44,5 @@ template <class Instant>
 constexpr Instant storable(Instant time) {
   return std::max(time, Instant{1});
 }
-
-time_mark time_mark_of(const input_mark& words);
-/// Leaves the other words as they are.
-void store_time_mark(const time_mark& time, input_mark& words);
-
-/// As time_mark::latest, but also of a commit by a release up to 0.6.0.
-std::optional<event_instant> latest_event_time(const input_mark& words);
-/// For a reset of the offsets, after which the records come again.
-void forget_event_times(input_mark& words);
 
 } // namespace troupe::worker

@@ -6,7 +6,7 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/records.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -63,7 +63,9 @@ struct stored_source {
   void replay(const std::vector<coordinator::group_record>& batch) {
     replay_offsets(source.stored, batch, source.groups);
   }
-  std::string mark(std::int64_t end) const { return worker::changelog_mark(id_of("counter-changelog"), offset{end}); }
+  std::string mark(std::int64_t end) const {
+    return worker::with_changelog("", {id_of("counter-changelog"), offset{end}});
+  }
   /// Of instance 0; instance 1 is idle at the end.
   void commit_actor(std::int64_t at, std::int64_t state_end) {
     replay(
@@ -407,7 +409,7 @@ CAF_TEST(one topic needs the schemas only if it uses them) {
 
 CAF_TEST(an actor whose offsets are from before its reset comes back paused) {
   add_actor();
-  auto old = worker::changelog_mark(topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20});
+  auto old = worker::with_changelog("", {topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20}});
   replay({record_of("counter", {"orders", 0}, 50, old), record_of("counter", {"orders", 1}, 50, old)});
   auto made = plan();
   CAF_CHECK(made.actors.at(0).is_paused_by_restore && mentions(made.notes, "troupe actor reset counter"));
@@ -416,7 +418,7 @@ CAF_TEST(an actor whose offsets are from before its reset comes back paused) {
 
 CAF_TEST(the offsets of an actor that is newer than the snapshot are named) {
   commit_actor(50, 20);
-  auto newer = worker::changelog_mark(topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20});
+  auto newer = worker::with_changelog("", {topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20}});
   replay({record_of("newcomer", {"orders", 0}, 50, newer)});
   CAF_CHECK(mentions(plan().notes, "`troupe group delete newcomer`") && !mentions(plan().notes, "delete counter"));
 }

@@ -19,7 +19,7 @@ actor_view committed(std::int64_t next, const input_mark& mark = {}) {
   return {.name = "a",
           .inputs = {input},
           .repartition = {forwarded},
-          .commits = client::offset_map{{input, {.next = offset{next}, .metadata = to_words(mark)}}}};
+          .commits = client::offset_map{{input, {.next = offset{next}, .metadata = to_metadata(mark)}}}};
 }
 
 /// The first stage that has not ended.
@@ -55,7 +55,8 @@ CAF_TEST(forwarded records count only while the actor reads them) {
 
 CAF_TEST(the commit of a former input holds nothing) {
   auto actor = committed(5);
-  (*actor.commits)[{"former", partition_id{0}}].metadata = to_words(input_mark{.held = 1});
+  (*actor.commits)[{"former", partition_id{0}}].metadata =
+      to_metadata(input_mark{.time = {.held_since = wall_instant{1}}});
   CAF_CHECK(!obstacle(actor));
 }
 
@@ -69,7 +70,8 @@ CAF_TEST(nothing has passed an actor whose commits are unknown) {
 CAF_TEST(a source counts until it has reached the present and a paused one has no deadline) {
   for (const auto reached : {now_ms - 1, now_ms}) {
     actor_view source{.name = "a", .commits = client::offset_map{}, .is_paused = true};
-    (*source.commits)[{"a-changelog", partition_id{0}}].metadata = to_words(input_mark{.reached = reached});
+    (*source.commits)[{"a-changelog", partition_id{0}}].metadata =
+        to_metadata(input_mark{.time = {.source_reached = wall_instant{reached}}});
     CAF_CHECK_EQUAL(obstacle(source).has_value(), reached < now_ms);
     CAF_CHECK(!stages_of(source, listed).front().gauges.begin()->second.has_deadline);
   }

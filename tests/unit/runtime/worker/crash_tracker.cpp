@@ -1,7 +1,7 @@
 #define CAF_SUITE crash_tracker
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/crash_tracker.hpp"
 
 using namespace troupe;
@@ -13,7 +13,7 @@ const client::named_partition input{"orders", partition_id{3}};
 /// The next process: it knows only what `before` has committed.
 crash_tracker successor(const crash_tracker& before, crash_policy policy, std::int64_t next = 0) {
   crash_tracker after{policy};
-  after.load(input, {offset{next}, no_leader_epoch, to_words(before.mark(input, offset{next}))});
+  after.load(input, {offset{next}, no_leader_epoch, to_metadata(before.mark(input, offset{next}))});
   return after;
 }
 
@@ -21,14 +21,14 @@ CAF_TEST(a healthy instance commits no word once it has caught up) {
   crash_tracker tracker{{.epoch = 4}};
   tracker.begin_probation({input});
   CAF_CHECK(tracker.take_change());
-  CAF_CHECK_EQUAL(to_words(tracker.mark(input, offset{0})), " starts=1 epoch=4");
+  CAF_CHECK_EQUAL(to_metadata(tracker.mark(input, offset{0})), " starts=1 epoch=4");
   CAF_CHECK(tracker.judge(input, 0).records_max == UINT64_MAX);
   tracker.running_for(1);
   CAF_CHECK(!tracker.take_change());
   tracker.reached_end(input);
   tracker.running_for(2);
   CAF_CHECK(tracker.take_change() && !tracker.next_review_ms());
-  CAF_CHECK_EQUAL(to_words(tracker.mark(input, offset{9})), "");
+  CAF_CHECK_EQUAL(to_metadata(tracker.mark(input, offset{9})), "");
 }
 
 CAF_TEST(a timer that crashes max_attempts processes is a dead letter or can be skipped) {
@@ -47,7 +47,7 @@ CAF_TEST(a timer that crashes max_attempts processes is a dead letter or can be 
     }
     CAF_CHECK(tracker.judge_start().what == kind::run && tracker.dead_timers().contains(77));
     tracker.gave_up(77);
-    CAF_CHECK_EQUAL(to_words(tracker.mark(input, offset{0})), "");
+    CAF_CHECK_EQUAL(to_metadata(tracker.mark(input, offset{0})), "");
   }
 }
 
@@ -64,7 +64,7 @@ CAF_TEST(a record that crashes max_attempts processes is a dead letter or is ref
     auto third = successor(second, policy, 7);
     CAF_CHECK(third.judge(input, 7).what == (has_dead_letters ? kind::run : kind::refuse));
     CAF_CHECK_EQUAL(third.dead_letters(input).contains(7), has_dead_letters);
-    CAF_CHECK_EQUAL(to_words(third.mark(input, offset{8})), "");
+    CAF_CHECK_EQUAL(to_metadata(third.mark(input, offset{8})), "");
     CAF_CHECK(successor(third, {2, has_dead_letters, 1}, 7).judge(input, 7).what == kind::certain_trial);
   }
 }
@@ -104,7 +104,7 @@ CAF_TEST(a record that passes its trial is cleared) {
   CAF_CHECK(tracker.judge(input, 7).what == kind::presumed_trial);
   tracker.try_alone(input, 7);
   tracker.survived(0); // it threw
-  CAF_CHECK_EQUAL(to_words(tracker.mark(input, offset{7})), "");
+  CAF_CHECK_EQUAL(to_metadata(tracker.mark(input, offset{7})), "");
 }
 
 CAF_TEST(an instance that is killed at every start fails only if it makes no progress) {
@@ -133,7 +133,7 @@ CAF_TEST(crashes outside a record blame no record and are forgotten in time) {
   CAF_CHECK(second.is_on_trial());
   auto lasting = second;
   lasting.running_for(fault_memory_ms);
-  CAF_CHECK_EQUAL(to_words(lasting.mark(input, offset{0})), "");
+  CAF_CHECK_EQUAL(to_metadata(lasting.mark(input, offset{0})), "");
   second.crashed(std::nullopt, 0, 11);
   CAF_CHECK(successor(second, policy).judge_start().what == kind::refuse);
 }
@@ -141,14 +141,14 @@ CAF_TEST(crashes outside a record blame no record and are forgotten in time) {
 CAF_TEST(marks share the metadata with the changelog mark and ignore foreign text) {
   topic_id changelog;
   changelog.bytes[0] = 1;
-  const input_mark mark{.starts = 2, .suspect = 0, .crashes = 1, .skip = {4, 9}};
-  const client::offset_map commit{
-      {input, {offset{0}, no_leader_epoch, changelog_mark(changelog, offset{12}) + to_words(mark)}}};
+  const input_mark mark{
+      .changelog = changelog_mark{changelog, offset{12}}, .starts = 2, .suspect = 0, .crashes = 1, .skip = {4, 9}};
+  const client::offset_map commit{{input, {offset{0}, no_leader_epoch, to_metadata(mark)}}};
   CAF_CHECK(parse_input_mark(commit.at(input).metadata) == mark);
   CAF_CHECK(marked_changelog_end(changelog, commit) == offset{12});
   CAF_CHECK(!has_lost_changelog(changelog, commit) && has_lost_changelog(topic_id{}, commit));
-  CAF_CHECK(
-      !has_lost_changelog(topic_id{}, {{input, {offset{5}, no_leader_epoch, changelog_mark(changelog, offset{0})}}}));
+  CAF_CHECK(!has_lost_changelog(topic_id{},
+                                {{input, {offset{5}, no_leader_epoch, with_changelog("", {changelog, offset{0}})}}}));
   CAF_CHECK(parse_input_mark("starts=1 new=2 crashes=-1 suspect=1x skip= =") == input_mark{});
 }
 
@@ -168,6 +168,6 @@ CAF_TEST(the crashes of tasks count for each call) {
     CAF_CHECK(restarted.judge_calls({"b"}).empty() && restarted.judge_start().what == kind::certain_trial);
     auto cancelled = successor(tracker, policy);
     CAF_CHECK(cancelled.judge_calls({"d"}).empty() && cancelled.judge_start().what == kind::run);
-    CAF_CHECK_EQUAL(to_words(cancelled.mark(input, offset{0})), "");
+    CAF_CHECK_EQUAL(to_metadata(cancelled.mark(input, offset{0})), "");
   }
 }

@@ -17,12 +17,12 @@ CAF_TEST(failed asks are committed in a bounded number of runs) {
   auto mark = [&] { return offsets.mark(input, crash_tracker{{.max_attempts = 3}}); };
   for (const auto at : {1, 3, 6, 9})
     fail_at(at, at == 9);
-  CAF_CHECK_EQUAL(to_words(mark()), " answered=2");
+  CAF_CHECK_EQUAL(to_metadata(mark()), " answered=2");
   offsets.move_to({{input, {offset{10}}}}, {}, nullptr);
-  CAF_CHECK_EQUAL(to_words(mark()), " ask3=4 ask9=1");
+  CAF_CHECK_EQUAL(to_metadata(mark()), " ask3=4 ask9=1");
   CAF_CHECK(!mark().has_failed_ask(2) && mark().has_failed_ask(6) && !mark().has_failed_ask(7));
   offsets.note_truncation(input, offset{5});
-  CAF_CHECK_EQUAL(to_words(mark()), " ask3=2");
+  CAF_CHECK_EQUAL(to_metadata(mark()), " ask3=2");
   for (std::int64_t at = 10; at < 1'000; at += 2)
     fail_at(at, true);
   offsets.move_to({}, {}, nullptr);

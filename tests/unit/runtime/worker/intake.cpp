@@ -67,7 +67,7 @@ struct backlog_run {
     const auto former = std::exchange(lanes, std::make_unique<intake>(settings));
     for (std::size_t index = 0; former && index < 2; ++index) {
       auto commit = former->partitions()[index].position();
-      commit.metadata = to_words({.lanes = former->partitions()[index].lanes_ahead_of(commit.next)});
+      commit.metadata = to_metadata({.lanes = former->partitions()[index].lanes_ahead_of(commit.next)});
       lanes->partition(names[index]).resume(commit);
       readers[index] = {commit.next.value()};
     }

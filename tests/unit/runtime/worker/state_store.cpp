@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/state/state_store.hpp"
 
 using namespace troupe;
@@ -69,7 +69,7 @@ CAF_TEST(a foreign changelog record is an error) {
 
 CAF_TEST(a mark counts only for its own changelog) {
   const topic_id changelog{{1}};
-  const client::offset_map commit{{{"a"}, {.metadata = changelog_mark(changelog, offset{42})}},
+  const client::offset_map commit{{{"a"}, {.metadata = with_changelog("", {changelog, offset{42}})}},
                                   {{"b"}, {.metadata = changelog.to_string() + "@99999999999999999999"}},
                                   {{"c"}, {}}};
   CAF_CHECK(marked_changelog_end(changelog, commit) == offset{42});

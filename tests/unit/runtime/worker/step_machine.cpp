@@ -243,7 +243,7 @@ CAF_TEST(a crash during a commit is recorded after it) {
   run.machine.crashed({step_input, 7, 11});
   CAF_CHECK_EQUAL(run.effects(), "");
   CAF_CHECK_EQUAL(run.committed(), "record crash");
-  CAF_CHECK_EQUAL(run.history->crashes.mark(step_input, offset{2}).suspect, 7);
+  CAF_CHECK_EQUAL(run.history->crashes.mark(step_input, offset{2}).suspect.value(), 7);
 }
 
 CAF_TEST(a queue accepts a batch after the flush and the writes) {

@@ -130,7 +130,7 @@ private:
     require(!now_.step && !now_.commit, "a commit starts during a step or a commit");
     now_.commit = {commit.offsets.contains(step_input) ? commit.offsets.at(step_input) : cluster_.commit, now_.store};
     auto& position = now_.commit->commit;
-    position.metadata = to_words(settings_.history->crashes.mark(step_input, position.next));
+    position.metadata = to_metadata(settings_.history->crashes.mark(step_input, position.next));
     require(position.next >= cluster_.commit.next, "a commit goes back");
     for (std::int64_t record = 0; record < position.next.value(); ++record)
       check_committed(record);

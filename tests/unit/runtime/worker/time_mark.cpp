@@ -1,7 +1,7 @@
 #define CAF_SUITE time_mark
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;
@@ -24,16 +24,15 @@ CAF_TEST(each member has the word that earlier releases read) {
   const std::string words =
       " starts=1 seen=2 leap=3 events=1 closed=5 shared=1 reached=9 close=6 open_start=7 open_end=8"
       " dropped=12 dropped_epoch=13 lone=4 held=10 held_at=11 direct=1";
-  for (const auto& stored : {time, time_mark_of(parse_input_mark(words))}) {
-    input_mark mark{.starts = 1};
-    store_time_mark(stored, mark);
-    CAF_CHECK_EQUAL(to_words(mark), words);
-    store_time_mark({}, mark);
-    CAF_CHECK_EQUAL(to_words(mark), " starts=1");
+  for (const auto& stored : {time, parse_input_mark(words).time}) {
+    input_mark mark{.starts = 1, .time = stored};
+    CAF_CHECK_EQUAL(to_metadata(mark), words);
+    mark.time = {};
+    CAF_CHECK_EQUAL(to_metadata(mark), " starts=1");
   }
 }
 
 CAF_TEST(the latest time of a commit by an earlier release counts) {
-  CAF_CHECK(!latest_event_time({}));
-  CAF_CHECK(latest_event_time(parse_input_mark(" time=7 seen=5")) == event_instant{7});
+  CAF_CHECK(!input_mark{}.latest_event_time());
+  CAF_CHECK(parse_input_mark(" time=7 seen=5").latest_event_time() == event_instant{7});
 }
