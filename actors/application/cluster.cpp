@@ -7,6 +7,7 @@
 #include "actors/worker/placement/placed_actor.hpp"
 #include "runtime/base/option_check.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/topology/actor_defaults.hpp"
 #include "runtime/worker/failures/diagnostic.hpp"
 
 #include <troupe/remote_cluster.hpp>
@@ -206,6 +207,8 @@ job cluster::work(queue_subscription what, handler_type handler) const {
 job cluster::run(actor_definition definition, handler_type handler) const {
   auto state = std::make_shared<detail::job_state>(access_);
   definition.type = definition.name;
+  const topology::defaults_context context{.traits = handler.traits_for(definition.options)};
+  definition = topology::with_defaults(std::move(definition), context);
   auto checked = is_valid_.and_then([&] { return metadata::parse_actor(definition.name, to_configs(definition)); });
   if (checked && checked->moves_warm())
     checked = fail(errc::invalid_config, "store and standbys need an [[actor]], which runs on the cluster's nodes");

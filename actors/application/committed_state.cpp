@@ -49,15 +49,19 @@ std::int32_t partitions_of(const optional_topic& topic) {
   return topic ? static_cast<std::int32_t>(topic->partitions.size()) : 0;
 }
 
-result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level) {
+result<metadata::metadata_level> metadata_level_of(admin_client& admin) {
   return admin
       .call_broker<wire::api_versions_response>(admin_client::any_broker, wire::api_versions_request{"troupe", "1"})
-      .map([level](const wire::api_versions_response& versions) {
-        return std::ranges::any_of(versions.finalized_features, [level](const auto& feature) {
-          return feature.name == metadata::metadata_version_feature
-                 && metadata::metadata_level{feature.max_version_level} >= level;
-        });
+      .map([](const wire::api_versions_response& versions) {
+        for (const auto& feature : versions.finalized_features)
+          if (feature.name == metadata::metadata_version_feature)
+            return metadata::metadata_level{feature.max_version_level};
+        return metadata::metadata_level::initial;
       });
+}
+
+result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level) {
+  return metadata_level_of(admin).map([level](metadata::metadata_level found) { return found >= level; });
 }
 
 result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds) {

@@ -11,6 +11,7 @@ using optional_topic = std::optional<admin_client::topic_info>;
 
 result<optional_topic> topic_if_any(admin_client& admin, const std::string& name);
 std::int32_t partitions_of(const optional_topic& topic);
+result<metadata::metadata_level> metadata_level_of(admin_client& admin);
 /// Whether the cluster's `metadata.version` is at least `level`.
 result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level);
 /// Polls until `holds` is true.

@@ -2,6 +2,7 @@
 
 #include "actors/worker/handler/record_steps.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/topology/actor_defaults.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
 
@@ -34,6 +35,7 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
     definition.name = "tested";
   if (definition.inputs.empty())
     definition.inputs = {definition.name};
+  definition = topology::with_defaults(std::move(definition), {.traits = type.traits()});
   definition.guarantee = actor_guarantee::exactly_once; // nothing can repeat here
   worker::actor_directory::inputs_by_actor inputs{{definition.name, definition.inputs.front()}};
   for (const auto& actor : options.actors)

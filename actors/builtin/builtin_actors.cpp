@@ -95,6 +95,11 @@ handler_type file_source_type(const node_permissions& node) {
   });
 }
 
+handler_type file_sink_type(const node_permissions& node) {
+  return file_actor<file_sink>(node).with_traits(
+      [](handler_traits& traits, const auto&) { traits.writes_files = true; });
+}
+
 void read_file_source_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
   builtin::file_source_options{read};
 }
@@ -119,7 +124,7 @@ const std::array<builtin_type, 7> builtin_types{{
     {script_type, topic_use::required, topic_use::optional, builtin::read_lua_options,
      [](const auto& node) { return builtin::script_type(node.directories); }, true},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_source_type},
-    {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
+    {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_sink_type},
 }};
 
 const builtin_type* find_builtin_type(std::string_view name) {

@@ -7,7 +7,7 @@
 #include "runtime/base/clock.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
-#include "runtime/topology/plan.hpp"
+#include "runtime/topology/discards.hpp"
 
 #include <algorithm>
 
@@ -26,6 +26,30 @@ admin_client::config_entry entry_named(const config_list& configs, const std::st
   return found == configs.end() ? admin_client::config_entry{} : *found;
 }
 
+/// `limit` is the config's new value, if that is a number.
+std::string describe_loss(topology::record_loss loss, std::int64_t limit) {
+  using enum topology::record_loss;
+  switch (loss) {
+  case old_records:
+    return "records older than " + config::format_duration(limit);
+  case excess_records:
+    return "the oldest records of a partition beyond " + config::format_size(limit);
+  case old_tombstones:
+    return "tombstones older than " + config::format_duration(limit);
+  case old_overwritten:
+    return "overwritten records older than " + config::format_duration(limit);
+  case beyond_retention:
+    return "records beyond the retention limits, even the last one of a key";
+  case overwritten_records:
+    return "all records but the last one of each key";
+  case tiered_records:
+    return "the records that are only in the object store";
+  case backup:
+    return "the objects of the topic's backup";
+  }
+  return "records";
+}
+
 /// What a config discards with the value `after`, and keeps so far; empty if nothing.
 std::string discarded_by(const std::string& name, const std::string& after, const config_list& configs) {
   auto before = entry_named(configs, name).value.value_or("");
@@ -33,23 +57,9 @@ std::string discarded_by(const std::string& name, const std::string& after, cons
   for (std::string_view prefix : {"log.", "cleaner."}) // a broker's default for its topics
     if (key.starts_with(prefix))
       key.remove_prefix(prefix.size());
-  auto has = [](const std::string& policy, const char* word) { return policy.find(word) != policy.npos; };
-  if (key == "remote.storage.enable" && metadata::to_flag(before) && !metadata::to_flag(after))
-    return "the records that are only in the object store";
-  if (key == "remote.log.copy.disable" && !metadata::to_flag(before) && metadata::to_flag(after)
-      && has(entry_named(configs, "cleanup.policy").value.value_or(""), "compact"))
-    return "the objects of the topic's backup";
-  if (!topology::discards_records(key, before, after))
-    return {};
-  auto limit = metadata::to_int64(after).value_or(0);
-  if (key == "cleanup.policy")
-    return has(after, "delete") && !has(before, "delete")
-               ? "records beyond the retention limits, even the last one of a key"
-               : "all records but the last one of each key";
-  if (key == "retention.bytes")
-    return "the oldest records of a partition beyond " + config::format_size(limit);
-  auto which = key == "retention.ms" ? "records" : key == "delete.retention.ms" ? "tombstones" : "overwritten records";
-  return which + (" older than " + config::format_duration(limit));
+  const auto loss = topology::discards_of(
+      topology::config_transition{key, before, after, entry_named(configs, "cleanup.policy").value.value_or("")});
+  return loss ? describe_loss(*loss, metadata::to_int64(after).value_or(0)) : std::string{};
 }
 
 /// The cluster lists only its overrides, so a broker supplies the other values. What follows a reset stays unknown.

@@ -1,6 +1,7 @@
 #include <troupe/check.hpp>
 #include <troupe/test_cluster.hpp>
 
+#include "actors/application/committed_state.hpp"
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/interface/native_stream.hpp"
 #include "actors/remote/cluster_connection.hpp"
@@ -8,6 +9,7 @@
 #include "actors/testing/simulated_registry.hpp"
 #include "actors/testing/virtual_runtime.hpp"
 #include "config/topology.hpp"
+#include "runtime/topology/actor_defaults.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/worker/failures/diagnostic.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
@@ -127,6 +129,13 @@ public:
     return *found;
   }
 
+  std::optional<handler_traits> traits_of(const actor_definition& actor) const {
+    const auto type = types->types().find(actor.type);
+    if (type == types->types().end())
+      return builtin_traits(actor);
+    return type->second.traits_for(actor.options);
+  }
+
   void connect(open_stream request) {
     std::vector<const simulated_host*> candidates;
     for (const auto& one : hosts)
@@ -169,6 +178,8 @@ test_cluster::test_cluster(test_cluster_options options) {
                                  or_default(topic.partitions),
                                  static_cast<std::int16_t>(or_default(topic.replication_factor)),
                                  {topic.options.begin(), topic.options.end()}}));
+  for (const auto& actor : topology.actors) // the defaults of one actor can depend on the others
+    parts_->definitions[actor.definition.name] = actor.definition;
   for (const auto& actor : topology.actors)
     define(actor.definition);
 }
@@ -210,13 +221,20 @@ actor_definition test_cluster::definition(const std::string& actor) const {
 }
 
 void test_cluster::define(const actor_definition& actor) {
+  admin_client admin{client()};
+  const auto level = application_support::metadata_level_of(admin);
+  or_throw(level);
+  auto all = parts_->definitions;
+  all[actor.name] = actor;
+  const auto complete =
+      topology::with_defaults(actor, {.traits = parts_->traits_of(actor), .level = *level, .actors = &all});
   wire::alter_configs_request request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<std::int8_t>(metadata::resource_kind::actor);
   resource.resource_name = actor.name;
-  for (const auto& [key, value] : to_configs(actor))
+  for (const auto& [key, value] : to_configs(complete))
     resource.configs.push_back({key, value});
-  auto response = admin_client{client()}.call_any<wire::alter_configs_response>(request);
+  auto response = admin.call_any<wire::alter_configs_response>(request);
   or_throw(response);
   or_throw(kafka_result(response->responses.at(0).error_code, response->responses.at(0).error_message));
   parts_->definitions[actor.name] = actor;

@@ -58,7 +58,7 @@ int alter_broker_configs(const broker_config_arguments& arguments, const streams
   if (auto reached = client.live_brokers(); !reached)
     return report(to, reached.error());
   const discard_prompt prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json};
-  if (!prompt.allows(to, client, arguments.target(), *changes))
+  if (!prompt.allows_alteration(to, operations::valid_config_discards(client, arguments.target(), *changes), client))
     return exit_failed;
   auto altered = client.alter_configs(arguments.target(), *changes, arguments.is_dry_run)
                      .and_then(&admin_client::outcome::to_result);
@@ -98,7 +98,7 @@ void add_broker_config_commands(CLI::App& cluster, invocation& chosen) {
       ->type_name("NAME")
       ->allow_extra_args(false);
   alter->add_flag("--dry-run", alter.arguments->is_dry_run, "Validate the request without applying it");
-  add_discard_confirmation(*alter.app, alter.arguments->is_confirmed);
+  add_alteration_confirmation(*alter.app, alter.arguments->is_confirmed);
 }
 
 } // namespace troupe::command

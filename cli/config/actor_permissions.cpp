@@ -1,11 +1,13 @@
 #include "cli/config/actor_permissions.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/program.hpp"
+#include "cli/topology/states.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/metadata/records.hpp"
@@ -65,11 +67,13 @@ topology::actor_usage usage_of_stored(const metadata::actor_definition& actor, c
   return usage_of(actor, builtin, builtin.types().contains(actor.type) && !has_own_type(actor));
 }
 
-topology::profiled_actors profile_actors(const config::topology& file, admin_requests::actors_by_name stored) {
+/// `declared` has a definition for each actor of the file.
+topology::profiled_actors profile_actors(const config::topology& file, const admin_requests::actors_by_name& declared,
+                                         admin_requests::actors_by_name stored) {
   const auto builtin = all_builtin_types();
   topology::profiled_actors all;
   for (const auto& entry : file.actors) {
-    auto actor = entry.definition;
+    auto actor = declared.at(entry.definition.name);
     const auto known = stored.find(actor.name);
     const auto is_replaced = known != stored.end() && known->second.type == actor.type && has_own_type(known->second);
     const auto is_builtin = file.builtin_actors.contains(actor.name) && !is_replaced;
@@ -89,8 +93,9 @@ topology::profiled_actors profile_actors(const config::topology& file, admin_req
 /// What the actors of a file need, with their principals.
 class file_needs {
 public:
-  file_needs(const config::topology& file, const admin_requests::actors_by_name& stored)
-      : file_(file), actors_(profile_actors(file, stored)) {
+  file_needs(const config::topology& file, const admin_requests::actors_by_name& declared,
+             const admin_requests::actors_by_name& stored)
+      : file_(file), actors_(profile_actors(file, declared, stored)) {
     for (const auto& topic : file.topics)
       declared_topics_.insert(topic.name);
   }
@@ -251,9 +256,10 @@ config::mistakes note_foreign_topics(const planning& plan, actor_grants& grants)
 }
 
 /// `remaining` is what applying the file leaves of `cluster`. `plan` is null for a check of the file alone.
-config::mistakes notes_for(const config::topology& file, const cluster_snapshot& cluster,
-                           const cluster_snapshot& remaining, const planning* plan = nullptr) {
-  const file_needs needs{file, remaining.actors};
+config::mistakes notes_for(const config::topology& file, const topology::desired_state& desired,
+                           const cluster_snapshot& cluster, const cluster_snapshot& remaining,
+                           const planning* plan = nullptr) {
+  const file_needs needs{file, desired.actors, remaining.actors};
   auto grants = needs.grants();
   const expected_permissions permissions{file, grants, remaining.acls};
   auto notes = plan != nullptr ? note_foreign_topics(*plan, grants) : config::mistakes{};
@@ -267,6 +273,48 @@ config::mistakes notes_for(const config::topology& file, const cluster_snapshot&
         notes.push_back(missing_acl_note(file, entry, need));
     }
   return notes;
+}
+
+bool includes_need(const std::vector<topology::needed_acl>& needs, const topology::needed_acl& wanted) {
+  return std::ranges::any_of(needs, [&](const auto& need) { return need.is_certain && need.acl == wanted.acl; });
+}
+
+/// Every actor needs this. One that works without it is a super user, which a cluster does not reveal, and one that
+/// does not work cannot be stalled.
+bool may_join_group(const expected_permissions& permissions, const std::string& principal, const std::string& actor) {
+  const security::acl_binding read{.resource = security::acl_resource::group,
+                                   .name = actor,
+                                   .principal = principal,
+                                   .operation = security::acl_operation::read};
+  return permissions.meet({.acl = read, .purpose = {}, .resources = {actor}});
+}
+
+/// An ACL that the stored definition or the file's own options need is left to a note: no default has caused its lack.
+std::map<std::string, std::vector<std::string>> find_lacking_for_defaults(const planning& plan,
+                                                                          const cluster_snapshot& remaining) {
+  const auto& file = plan.file;
+  auto stored = plan.desired.stated_actors;
+  for (auto& [name, actor] : stored)
+    if (remaining.actors.contains(name))
+      actor = remaining.actors.at(name);
+  const file_needs with_defaults{file, plan.desired.actors, remaining.actors};
+  const file_needs as_stated{file, plan.desired.stated_actors, remaining.actors};
+  const file_needs as_stored{file, stored, remaining.actors};
+  const expected_permissions permissions{file, with_defaults.grants(), remaining.acls};
+  std::map<std::string, std::vector<std::string>> lacking;
+  for (const auto& entry : file.actors) {
+    const auto& name = entry.definition.name;
+    if (!remaining.actors.contains(name))
+      continue;
+    auto earlier_needs = as_stated.of(entry);
+    std::ranges::move(as_stored.of(entry), std::back_inserter(earlier_needs));
+    for (const auto& need : with_defaults.of(entry)) {
+      const auto is_new = need.is_certain && !includes_need(earlier_needs, need);
+      if (is_new && !permissions.meet(need) && may_join_group(permissions, need.acl.principal, name))
+        lacking[name].push_back('`' + security::to_text(need.acl) + "`, " + need.purpose);
+    }
+  }
+  return lacking;
 }
 
 } // namespace
@@ -309,7 +357,7 @@ config::mistakes check_grants(const config::topology& file) {
 actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_name& stored) {
   if (plan.file.granted_actors.empty())
     return {};
-  auto grants = file_needs{plan.file, remaining_actors(stored, plan)}.grants();
+  auto grants = file_needs{plan.file, plan.desired.actors, remaining_actors(stored, plan)}.grants();
   // Until the upgrade is finalized, no actor has a replay topic, and the plan stays that of 0.9.0.
   if (!application_support::has_metadata_level(plan.admin, metadata::metadata_level::recorded_owners).value_or(true))
     for (const auto& entry : plan.file.actors) {
@@ -353,17 +401,23 @@ result<std::map<std::string, std::string>> withhold_foreign_topics(const plannin
 config::mistakes note_actor_acls(const config::topology& file) {
   const auto has_acls = !file.acls.empty() || !file.granted_actors.empty();
   const auto is_enforced = has_authorizer_settings(file) || (has_acls && !file.declares_nodes);
-  return is_enforced && !file.actors.empty() ? notes_for(file, {}, {}) : config::mistakes{};
+  if (!is_enforced || file.actors.empty())
+    return {};
+  auto desired = desired_state_of(file);
+  topology::add_defaults(desired);
+  return notes_for(file, desired, {}, {});
 }
 
-config::mistakes note_actor_acls(const planning& plan, const std::vector<step>& steps) {
+result<acl_review> review_actor_acls(const planning& plan, const std::vector<step>& steps) {
   auto& admin = plan.admin;
   if (plan.file.actors.empty())
-    return {};
+    return acl_review{};
   const auto listed = security_admin{admin}.list_acls();
   const auto stored = listed.and_then([&](const auto&) { return admin_requests::list_actors(admin); });
+  if (!stored && admin_requests::is_unavailable(stored.error())) // a later attempt may find that an ACL is missing
+    return fail(stored.error().code, stored.error().detail);
   if (!stored)
-    return {};
+    return acl_review{};
   cluster_snapshot cluster{.actors = *stored, .acls = {listed->begin(), listed->end()}};
   for (const auto& node : admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{}))
     for (const auto& one : node.instances)
@@ -377,9 +431,9 @@ config::mistakes note_actor_acls(const planning& plan, const std::vector<step>& 
       removed.insert(what.name);
   cluster_snapshot remaining{.actors = remaining_actors(cluster.actors, plan), .acls = cluster.acls};
   std::erase_if(remaining.acls, [&](const auto& acl) { return removed.contains(security::to_text(acl)); });
-  auto notes = notes_for(plan.file, cluster, remaining, &plan);
+  auto notes = notes_for(plan.file, plan.desired, cluster, remaining, &plan);
   config::append(notes, note_unrecorded_grants(plan, cluster));
-  return notes;
+  return acl_review{std::move(notes), find_lacking_for_defaults(plan, remaining)};
 }
 
 } // namespace troupe::command

@@ -34,8 +34,16 @@ result<std::map<std::string, std::string>> withhold_foreign_topics(const plannin
 /// A note for each ACL that an actor needs, and that the file neither declares nor grants, and one for the topics
 /// that a grant closes to other users. There are none unless the file shows that ACLs are enforced.
 config::mistakes note_actor_acls(const config::topology& file);
-/// The same for the ACLs that the cluster will have after `steps`, and a note for each former principal whose grant was
-/// never recorded. There are none if the cluster has no authorizer, or if the caller may not list its ACLs.
-config::mistakes note_actor_acls(const planning& plan, const std::vector<step>& steps);
+
+struct acl_review {
+  /// As those of note_actor_acls(), and one for each former principal whose grant was never recorded.
+  config::mistakes notes{};
+  /// By existing actor: the missing ACLs that it would need only because of its new defaults, each with its purpose.
+  std::map<std::string, std::vector<std::string>> lacking_for_defaults{};
+};
+
+/// Of the ACLs that the cluster will have after `steps`. It finds nothing if the cluster has no authorizer, or if the
+/// caller may not list its ACLs.
+result<acl_review> review_actor_acls(const planning& plan, const std::vector<step>& steps);
 
 } // namespace troupe::command

@@ -1,6 +1,7 @@
 // troupe link: its subcommands.
 #include "cli/commands.hpp"
 #include "cli/link/link_actions.hpp"
+#include "cli/topic/discard_prompt.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/option_check.hpp"
 
@@ -56,6 +57,7 @@ void add_link_setup(link_commands& commands) {
     added->add_flag("--dry-run", added.arguments->only_shows, "Check the settings and the login, but change nothing");
   }
   create->get_option("--source")->required();
+  add_alteration_confirmation(*alter.app, alter.arguments->is_confirmed);
 }
 
 void add_link_status(link_commands& commands) {

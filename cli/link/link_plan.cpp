@@ -4,6 +4,7 @@
 #include "config/text/quantity.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/descriptions.hpp"
+#include "runtime/topology/discards.hpp"
 #include "runtime/topology/node_plan.hpp"
 
 #include <iostream>
@@ -36,7 +37,9 @@ step link_step(admin_client& admin, const std::string& name, const wire::link_se
   for (std::size_t i = 0; i < after.size(); ++i)
     if (const auto& [key, value] = after[i]; value != before[i].second)
       what.details.push_back(existing ? topology::transition(key, before[i].second, value) : key + ": " + value);
-  what.discards_data = existing && existing->keeps_deleted && !wanted.keeps_deleted;
+  if (existing)
+    for (auto& loss : topology::discards_of(topology::link_transition{existing->keeps_deleted, wanted.keeps_deleted}))
+      what.discard(std::move(loss));
   auto action = existing ? metadata::link_action::alter : metadata::link_action::create;
   return {std::move(what), [&admin, action, name, wanted] {
             return admin_requests::alter_link(admin, action, {.name = name, .settings = wanted});

@@ -1,6 +1,8 @@
 // troupe link create, alter, pause and resume
 #include "actors/operations/link/link_change.hpp"
 #include "cli/link/link_report.hpp"
+#include "cli/topic/discard_prompt.hpp"
+#include "runtime/topology/discards.hpp"
 
 namespace troupe::command {
 
@@ -40,19 +42,23 @@ int create_link(const link_arguments& arguments, const streams& to, admin_client
 int reconfigure_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
   if (arguments.edits.empty())
     return report_usage(to, {errc::invalid_argument, "nothing to change: see `troupe link alter --help`"});
-  auto is_promoted = false;
-  auto done = operations::read_link(admin, arguments.link()).and_then([&](const mirror::link_status& status) {
-    is_promoted = status.link.is_promoted;
-    return admin_requests::alter_link(admin, metadata::link_action::alter,
-                                      {.name = arguments.name,
-                                       .settings = arguments.settings(status.link.settings),
-                                       .validate_only = arguments.only_shows});
-  });
+  const auto status = operations::read_link(admin, arguments.link());
+  if (!status)
+    return report(to, status.error());
+  const auto settings = arguments.settings(status->link.settings);
+  const auto losses =
+      topology::discards_of(topology::link_transition{status->link.settings.keeps_deleted, settings.keeps_deleted});
+  const discard_prompt prompt{arguments.is_confirmed, arguments.only_shows, arguments.is_json};
+  if (!prompt.allows_alteration(to, losses, admin))
+    return exit_failed;
+  const auto done =
+      admin_requests::alter_link(admin, metadata::link_action::alter,
+                                 {.name = arguments.name, .settings = settings, .validate_only = arguments.only_shows});
   if (!done)
     return report(to, done.error());
   print_link_result(arguments, to, "alter", !arguments.only_shows,
                     (arguments.only_shows ? "would alter " : "altered ") + link_subject(arguments, 0));
-  if (is_promoted)
+  if (status->link.is_promoted)
     report(to, "note: the link is promoted, so it copies no new topics");
   return exit_done;
 }

@@ -5,23 +5,37 @@
 
 namespace troupe::command {
 
+namespace {
+
+constexpr auto discard_question = "Type yes to continue: ";
+
+void print_discards(const streams& to, const operations::discard_list& warnings) {
+  for (const auto& warning : warnings)
+    to.err << "warning: " << printable(warning) << '\n';
+}
+
+} // namespace
+
 bool discard_prompt::allows(const streams& to, const std::function<operations::discard_list()>& find,
                             admin_client* cluster) const {
   auto warnings = is_json ? operations::discard_list{} : find();
-  for (const auto& warning : warnings)
-    to.err << "warning: " << printable(warning) << '\n';
-  const std::string question = "Type yes to continue: ";
+  print_discards(to, warnings);
   if (warnings.empty() || is_confirmed || is_dry_run || !is_typed_on_terminal()
-      || (cluster != nullptr ? ask_for_yes(to, *cluster, question) : ask_for_yes(to, question)))
+      || (cluster != nullptr ? ask_for_yes(to, *cluster, discard_question) : ask_for_yes(to, discard_question)))
     return true;
   report(to, "not confirmed, so this change was not made; --yes skips the question");
   return false;
 }
 
-bool discard_prompt::allows(const streams& to, admin_client& client, const admin_client::resource& of,
-                            const admin_client::config_changes& changes) const {
-  auto find = [&] { return operations::valid_config_discards(client, of, changes); };
-  return allows(to, find, &client);
+bool discard_prompt::allows_alteration(const streams& to, const operations::discard_list& warnings,
+                                       admin_client& cluster) const {
+  const auto needs_answer = !warnings.empty() && !is_confirmed && !is_dry_run;
+  if (!is_json || needs_answer)
+    print_discards(to, warnings);
+  if (!needs_answer || (!is_json && is_typed_on_terminal() && ask_for_yes(to, cluster, discard_question)))
+    return true;
+  report(to, "this change discards data, so it was not made; confirm it on a terminal or with --yes");
+  return false;
 }
 
 json discard_prompt::preview(admin_client& client, const std::function<operations::discard_list()>& find) const {
@@ -32,6 +46,10 @@ json discard_prompt::preview(admin_client& client, const std::function<operation
 
 void add_discard_confirmation(CLI::App& app, bool& is_confirmed) {
   app.add_flag("-y,--yes", is_confirmed, "Do not ask on a terminal before data is discarded");
+}
+
+void add_alteration_confirmation(CLI::App& app, bool& is_confirmed) {
+  app.add_flag("-y,--yes", is_confirmed, "Make changes that discard data without asking");
 }
 
 } // namespace troupe::command

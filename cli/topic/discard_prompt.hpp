@@ -16,13 +16,15 @@ struct discard_prompt {
   /// foreground of a terminal with no stream redirected, because released scripts run these commands without --yes.
   bool allows(const streams& to, const std::function<operations::discard_list()>& find,
               admin_client* cluster = nullptr) const;
-  /// The same for configs. Changes that the cluster will refuse get no warning.
-  bool allows(const streams& to, admin_client& client, const admin_client::resource& of,
-              const admin_client::config_changes& changes) const;
+  /// For a change of settings, whose name does not say that it discards anything. As in `troupe apply`, it needs
+  /// confirmation in a script and with JSON too.
+  bool allows_alteration(const streams& to, const operations::discard_list& warnings, admin_client& cluster) const;
   /// The members that a dry run adds to its JSON.
   json preview(admin_client& client, const std::function<operations::discard_list()>& find) const;
 };
 
 void add_discard_confirmation(CLI::App& app, bool& is_confirmed);
+/// For a command that calls allows_alteration().
+void add_alteration_confirmation(CLI::App& app, bool& is_confirmed);
 
 } // namespace troupe::command

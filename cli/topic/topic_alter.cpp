@@ -39,7 +39,7 @@ int alter_topics(const topic_arguments& arguments, const streams& to, admin_clie
       return all;
     };
     auto preview = [&](const std::string&) { return arguments.prompt().preview(client, discards); };
-    if (!arguments.prompt().allows(to, discards, &client))
+    if (!arguments.prompt().allows_alteration(to, discards(), client))
       return exit_failed;
     auto altered = alter_topic(arguments, client, name, *changes);
     code = std::max(code, report_changes(arguments, to, altered,

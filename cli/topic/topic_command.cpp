@@ -141,7 +141,7 @@ void add_alter(CLI::App& topic, invocation& chosen) {
       ->type_name("NAME")
       ->allow_extra_args(false);
   add_partition_count(alter, "Increase the number of partitions to this total");
-  add_discard_confirmation(*alter.app, alter.arguments->is_confirmed);
+  add_alteration_confirmation(*alter.app, alter.arguments->is_confirmed);
   alter->add_flag("--dry-run", alter.arguments->only_validates, "Validate the request without applying it");
 }
 

@@ -288,8 +288,7 @@ void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps)
     const auto others = other_declarers(plan, metadata::declared_entry(what.kind, what.name));
     if (others.empty())
       continue;
-    what.details.push_back("overwrites the " + what.kind + " that " + strings::join(others, ", ") + " declares");
-    what.discards_data = true;
+    what.discard("overwrites the " + what.kind + " that " + strings::join(others, ", ") + " declares");
   }
 }
 
@@ -316,12 +315,38 @@ result<void> mark_inherited_state(admin_client& admin, const topology::desired_s
     auto inherits = inherits_state(admin, desired.actors.at(what.name));
     if (!inherits)
       return fail(std::move(inherits));
-    if (!*inherits)
-      continue;
-    what.details.push_back("takes over the state in " + changelog + "; to start empty, delete that topic first");
-    what.discards_data = true;
+    if (*inherits)
+      what.discard("takes over the state in " + changelog + "; to start empty, delete that topic first");
   }
   return {};
+}
+
+void refuse_stalling_changes(const acl_review& review, topology::plan& planned) {
+  for (auto& [what, how] : planned.changes) {
+    const auto lacking = review.lacking_for_defaults.find(what.name);
+    if (!std::holds_alternative<topology::configure_actor>(how) || lacking == review.lacking_for_defaults.end())
+      continue;
+    what.is_refused = true;
+    for (const auto& need : lacking->second)
+      what.details.push_back("with its new defaults, it lacks the ACL " + need);
+    what.details.emplace_back("add the ACLs, set grant_acls = true, or set the options marked (default) in the file");
+  }
+}
+
+/// Adds what only the cluster's ACLs and topics can tell. `made` has the steps that change ACLs.
+result<void> review_actor_changes(const planning& plan, topology::plan_scope scope,
+                                  const topology::cluster_state& actual, topology::plan& planned,
+                                  reconciliation& made) {
+  if (scope != topology::plan_scope::additive && scope != topology::plan_scope::everything)
+    return {}; // no existing actor changes
+  auto review = review_actor_acls(plan, made.steps);
+  if (!review)
+    return fail(std::move(review));
+  refuse_stalling_changes(*review, planned);
+  if (scope != topology::plan_scope::everything)
+    return {};
+  config::append(made.warnings, std::move(review->notes));
+  return mark_inherited_state(plan.admin, plan.desired, actual, planned);
 }
 
 /// An interrupted rename leaves a paused copy of the former actor, whose commits all name that actor.
@@ -393,10 +418,11 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (auto found = resolve_own_types(file, *actual, desired); options.scope == topology::plan_scope::everything)
     made.problems = std::move(found);
   resolve_traits(file, *actual, desired);
+  topology::add_defaults(desired, *actual);
   auto ownership = read_ownership(admin, file, options, made);
   if (!ownership)
     return fail(std::move(ownership));
-  const planning plan{admin, file, *ownership, options.prune, options.revokes};
+  const planning plan{admin, file, desired, *ownership, options.prune, options.revokes};
   auto stale_renames = find_stale_renames(plan, options.scope, *actual);
   if (!stale_renames)
     return fail(std::move(stale_renames));
@@ -408,12 +434,9 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (options.scope != topology::plan_scope::placement)
     if (auto added = add_security_and_link_steps(plan, *actual, made.steps); !added)
       return fail(std::move(added));
-  if (options.scope == topology::plan_scope::everything)
-    config::append(made.warnings, note_actor_acls(plan, made.steps));
   auto planned = topology::make_plan(desired, *actual, options.scope, options.prune);
-  if (options.scope == topology::plan_scope::everything)
-    if (auto marked = mark_inherited_state(admin, desired, *actual, planned); !marked)
-      return fail(std::move(marked));
+  if (auto reviewed = review_actor_changes(plan, options.scope, *actual, planned, made); !reviewed)
+    return fail(std::move(reviewed));
   if (options.explains_discards)
     explain_discards(admin, planned);
   const auto former_ends = std::make_shared<admin_client::topic_offsets>();

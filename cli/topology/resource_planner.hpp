@@ -4,6 +4,7 @@
 #include "config/topology.hpp"
 #include "runtime/topology/change.hpp"
 #include "runtime/topology/file_ownership.hpp"
+#include "runtime/topology/state.hpp"
 
 #include <troupe/admin.hpp>
 
@@ -29,7 +30,8 @@ inline step make_step(topology::change change, const std::function<result<void>(
 struct planning {
   admin_client& admin;
   const config::topology& file;
-  topology::file_ownership& ownership; ///< a planner removes only what the file has dropped
+  const topology::desired_state& desired; ///< has the file's actors with their defaults
+  topology::file_ownership& ownership;    ///< a planner removes only what the file has dropped
   bool prune = false;
   bool revokes = false; ///< dropped users, ACLs and quotas are removed even without `prune`
 };

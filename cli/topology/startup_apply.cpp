@@ -114,7 +114,9 @@ bool startup_apply::run(const step& one) {
   // A topic that has been deleted since it was first seen stays deleted.
   if ((!creates && !updates) || (creates_topic && !topics_left_.contains(what.name)))
     return true;
-  if (what.discards_data)
+  if (what.is_refused)
+    print_once(subject + ": not applied, because its new defaults need an ACL that it lacks; `troupe plan` names it");
+  else if (what.discards_data)
     print_once(subject + ": not applied, because the change discards data; use `troupe apply`");
   else if (auto done = one.run())
     print_once(subject + (creates ? ": created" : ": updated"));

@@ -5,11 +5,14 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "cli/topology/own_types.hpp"
 #include "config/node/broker_settings.hpp"
 #include "config/node/listener.hpp"
 #include "runtime/metadata/topic_owner.hpp"
+#include "runtime/topology/actor_defaults.hpp"
+#include "runtime/topology/builtin_plan.hpp"
 
 #include <algorithm>
 
@@ -202,12 +205,23 @@ struct cluster_state_reader {
     return {};
   }
 
+  result<void> read_level() {
+    return application_support::metadata_level_of(admin).map([&](auto level) { state.level = level; });
+  }
+
+  bool is_unchanged(const metadata::actor_definition& declared) const {
+    const auto existing = state.actors.find(declared.name);
+    const topology::defaults_context context{.traits = topology::find_traits(desired.traits, declared.name),
+                                             .level = state.level,
+                                             .actors = &desired.actors};
+    return existing != state.actors.end() && existing->second == topology::with_defaults(declared, context);
+  }
+
   /// A user who may not look at a changelog gets the cautious plan, which counts it as the actor's state.
   result<void> read_changelog_owners() {
     for (const auto& [name, declared] : desired.actors) {
       const auto changelog = state.topics.find(metadata::changelog_topic(name));
-      const auto existing = state.actors.find(name);
-      if (changelog == state.topics.end() || (existing != state.actors.end() && existing->second == declared))
+      if (changelog == state.topics.end() || is_unchanged(declared))
         continue;
       const auto standing = operations::standing_of(admin, declared, metadata::topic_role::changelog);
       if (!standing && standing.error() != errc::permission_denied)
@@ -282,6 +296,7 @@ result<topology::cluster_state> read_cluster_state(admin_client& admin, const to
                                  {scope >= placement, &reader::read_balancer},
                                  {scope == additive || scope == everything, &reader::read_topic_configs},
                                  {scope != missing || !desired.actors.empty(), &reader::read_actors},
+                                 {!desired.actors.empty(), &reader::read_level},
                                  {scope == everything, &reader::read_changelog_owners},
                                  {scope != placement, &reader::read_groups},
                                  {scope == everything, &reader::read_workers},

@@ -109,6 +109,10 @@ private:
     if (steps_.empty())
       return arguments_.is_dry_run ? exit_done : record_owners();
     auto skipped = std::erase_if(steps_, [&](auto& one) { return one.change.is_manual() || needs_prune(one.change); });
+    if (const auto refused = std::ranges::find_if(steps_, [](auto& one) { return one.change.is_refused; });
+        refused != steps_.end())
+      return report(to_, "nothing was changed: actor '" + printable(refused->change.name)
+                             + "' would stop, because it lacks an ACL that its new defaults need");
     if (arguments_.is_dry_run)
       return check_steps();
     if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }) && !confirm())
@@ -281,13 +285,22 @@ private:
             << std::flush;
   }
 
+  std::string status_of(const topology::change& what) const {
+    if (what.is_refused)
+      return "refused";
+    if (what.is_manual())
+      return "manual";
+    return needs_prune(what) ? "needs_prune" : "planned";
+  }
+
   void show_steps() const {
     for (auto& [what, run, check] : steps_) {
       if (arguments_.is_json) {
-        show_json(what, what.is_manual() ? "manual" : needs_prune(what) ? "needs_prune" : "planned");
+        show_json(what, status_of(what));
         continue;
       }
       to_.out << change_title(what) << (what.discards_data ? "  [DISCARDS DATA]" : "")
+              << (what.is_refused ? "  [REFUSED]" : "")
               << (what.is_manual()    ? "  [manual]"
                   : needs_prune(what) ? "  [needs --prune]"
                                       : "")

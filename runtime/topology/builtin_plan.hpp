@@ -8,21 +8,11 @@ namespace troupe::topology {
 /// Those of a type without any if they are unknown.
 handler_traits traits_of(const actor_traits& known, const std::string& actor);
 
+/// Empty if they are unknown.
+std::optional<handler_traits> find_traits(const actor_traits& known, const std::string& actor);
+
 /// Whether the key of a definition is that of a script, or of one of its modules.
 bool is_script_text(std::string_view key);
-
-struct actor_version {
-  const metadata::actor_definition& definition;
-  handler_traits traits;
-};
-
-/// Marks a change that the actor's stored state does not fit.
-void note_unfit_state(const actor_version& before, const actor_version& after, change& what);
-
-/// Says what follows if the actor's outputs have the time of an old input: for a topic that keeps its records for less
-/// time than an input does, and for a `delay` that counts from their timestamps.
-void note_inherited_times(const metadata::actor_definition& actor, const desired_state& desired,
-                          const cluster_state& actual, change& what);
 
 /// Whether the longest chains of actors before its inputs differ. Actors that its own outputs reach do not count.
 bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,

@@ -19,6 +19,13 @@ struct change {
   std::int64_t bytes_to_move = 0;
   std::string deletion_name = {}; ///< as in runtime/metadata/deleted_names.hpp; empty: `name`
   bool is_revocation = false;     ///< a removal of access that is carried out without --prune
+  bool is_refused = false;        ///< it would stall a running actor; the details say why
+
+  /// Marks the change, so that it needs confirmation.
+  void discard(std::string what_is_lost) {
+    details.push_back(std::move(what_is_lost));
+    discards_data = true;
+  }
 
   bool is_manual() const { return action == change_action::start || action == change_action::restart; }
 };

@@ -35,6 +35,8 @@ flow_graph graph_of(const desired_state& desired) {
     auto& note = graph["actor " + name].note = actor.type;
     if (actor.is_queue())
       note += ", queue, " + std::to_string(actor.instances) + (actor.instances == 1 ? " instance" : " instances");
+    if (actor.guarantee.is_set() && actor.guarantee == metadata::actor_guarantee::at_least_once)
+      note += ", at-least-once";
     for (auto& [key, value] : to_configs(actor))
       if (key == "guarantee" || key == "nodes" || key == "placement")
         note += (key == "nodes" ? ", on " : ", ") + value;

@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/configs/broker_config.hpp"
 #include "runtime/metadata/controller/spreading.hpp"
+#include "runtime/topology/discards.hpp"
 
 #include <algorithm>
 #include <span>
@@ -228,7 +229,8 @@ void plan_membership(const desired_state& desired, const cluster_state& actual, 
         if (auto wanted = node.settings.find(key); wanted != node.settings.end() && wanted->second != value) {
           restart.details.push_back(transition(key, value, wanted->second));
           if (auto* option = metadata::find_broker_option(key); option && option->topic)
-            restart.discards_data |= discards_records(option->topic->name, value, wanted->second);
+            restart.discards_data |=
+                discards_of(config_transition{option->topic->name, value, wanted->second}).has_value();
         }
       if (!restart.details.empty())
         into.changes.push_back({std::move(restart), manual_step{}});

@@ -4,8 +4,10 @@
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
+#include "runtime/topology/discards.hpp"
 #include "runtime/topology/line_diff.hpp"
 #include "runtime/topology/node_ids.hpp"
 #include "runtime/topology/node_plan.hpp"
@@ -33,14 +35,18 @@ config_changes difference(const config_map& from, const config_map& to) {
   return changes;
 }
 
-/// `before` is empty for a new actor.
-std::vector<std::string> actor_details(const config_map& before, const config_changes& changes, bool runs_script) {
+/// `before` is empty for a new actor, whose defaults are not listed. `stated` has what the file sets.
+std::vector<std::string> actor_details(const config_map& before, const config_changes& changes,
+                                       const config_map& stated, bool runs_script) {
   std::vector<std::string> details;
   for (const auto& [key, value] : changes) {
     const std::string by_default{metadata::find_actor_option(key)->default_value};
     const auto from = metadata::masked_value(key, value_in(before, key, by_default));
     const auto to = metadata::masked_value(key, value.value_or(by_default));
-    if (from == to && metadata::is_masked(key, to)) {
+    if (value && !stated.contains(key)) {
+      if (!before.empty())
+        details.push_back(transition(key, from, to + " (default)"));
+    } else if (from == to && metadata::is_masked(key, to)) {
       details.push_back(key + ": a hidden value changes");
     } else if (runs_script && is_script_text(key)) {
       details.push_back(key + ':');
@@ -138,10 +144,8 @@ private:
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
       if (has_state_by_partition(actor, name, [this](const auto& log) { return actual_.topics.contains(log); })
-          && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader))) {
-        what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
-        what.discards_data = true;
-      }
+          && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
+        what.discard("keys move to other instances of actor " + reader + ", but their state does not");
     plan_.changes.push_back({std::move(what), add_partitions{wanted}});
   }
 
@@ -150,11 +154,12 @@ private:
     if (scope_ != plan_scope::everything)
       std::erase_if(changes, [](auto& one) { return !one.second; });
     change what{change_action::update, "topic", name};
+    const auto policy = value_in(existing.overrides, "cleanup.policy", value_in(existing.defaults, "cleanup.policy"));
     for (auto& [key, value] : changes) {
       auto by_default = value_in(existing.defaults, key);
       auto from = value_in(existing.overrides, key, by_default);
       what.details.push_back(transition(key, from, value.value_or(by_default + " (default)")));
-      what.discards_data |= discards_records(key, from, value.value_or(by_default));
+      what.discards_data |= discards_of(config_transition{key, from, value.value_or(by_default), policy}).has_value();
     }
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_topic{std::move(changes)}});
@@ -293,11 +298,16 @@ private:
     return sizes.contains(0) ? std::nullopt : std::optional{*sizes.rbegin()};
   }
 
+  /// An actor from an earlier release lacks the options that are defaults now.
+  bool has_options_of(const metadata::actor_definition& stored, const metadata::actor_definition& declared) const {
+    return stored.options == declared.options || stored.options == as_stated(declared).options;
+  }
+
   /// Of an actor that the file no longer declares, and that does the same work.
   const std::string* former_name(const metadata::actor_definition& actor) const {
     auto overlap = [](const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); };
     for (const auto& [name, other] : actual_.actors)
-      if (!is_declared(name) && other.type == actor.type && other.mode == actor.mode && other.options == actor.options
+      if (!is_declared(name) && other.type == actor.type && other.mode == actor.mode && has_options_of(other, actor)
           && overlap(other.inputs, actor.inputs)
           && (other.outputs.empty() || actor.outputs.empty() || overlap(other.outputs, actor.outputs)))
         return &name;
@@ -311,20 +321,28 @@ private:
     return nullptr;
   }
 
-  void note_overtaking(const metadata::actor_definition& actor, bool keeps_state, change& what) const {
+  void note_cycles(const metadata::actor_definition& actor, change& what) const {
     for (const auto& name : waiters_in_cycle(actor, desired_.actors))
       what.details.push_back("warning: it is on a cycle with " + name
                              + ", whose wait_for_upstream does not wait for it");
-    if (actor.wait_for_upstream) {
+    if (actor.wait_for_upstream)
       for (const auto& topic : topics_in_cycle(actor, desired_.actors))
         what.details.push_back("warning: its own outputs can reach " + topic
                                + ", so wait_for_upstream does not wait for the actors on that cycle");
-    } else if (!declared_traits(actor).closes_in_rounds && (rescales(actor) || keeps_state || !actor.tables.empty())
-               && has_inputs_of_unequal_depth(actor, desired_.actors)) {
-      what.details.emplace_back(
-          "note: its inputs or tables pass through different actors, so a record can overtake an earlier one; "
-          "wait_for_upstream = true keeps their order");
-    }
+  }
+
+  /// Without its defaults.
+  const metadata::actor_definition& as_stated(const metadata::actor_definition& declared) const {
+    const auto stated = desired_.stated_actors.find(declared.name);
+    return stated == desired_.stated_actors.end() ? declared : stated->second;
+  }
+
+  void mark_unfit_state(const metadata::actor_definition& existing, const metadata::actor_definition& wanted,
+                        change& what) const {
+    const actor_transition versions{.before = {existing, find_traits(actual_.traits, existing.name)},
+                                    .after = {wanted, find_traits(desired_.traits, wanted.name)}};
+    for (auto& loss : discards_of(versions))
+      what.discard(std::move(loss));
   }
 
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
@@ -341,7 +359,7 @@ private:
     }
     auto changes = difference(before, to_configs(wanted));
     const auto traits = declared_traits(wanted);
-    what.details = actor_details(before, changes, traits.runs_script);
+    what.details = actor_details(before, changes, to_configs(as_stated(wanted)), traits.runs_script);
     const auto& owner = existing ? *existing : wanted;
     if (!changes.empty() && !wanted.is_queue() && has_state(owner)) {
       auto changelog = metadata::changelog_topic(owner.name);
@@ -353,33 +371,21 @@ private:
              "actor '" + wanted.name + "' cannot have fewer instances",
              changelog + " holds the state of " + std::to_string(stored)
                  + "; after a rescale or a rename, update the file. A new name would handle all input again"});
-      what.discards_data = instances != stored && !(instances && rescales(wanted));
+      if (instances != stored && !(instances && rescales(wanted)))
+        what.discard("keys move to other instances, but their state does not");
     }
-    if (what.discards_data)
-      what.details.emplace_back("keys move to other instances, but their state does not");
-    if (existing && has_state(owner) && existing->type != wanted.type)
-      what.details.push_back(
-          "warning: unless the new type reads the same state, it abandons its timers, delayed records, windows, open "
-          "calls and forwarded records, or misreads them; first stop its input, run `troupe actor wait "
-          + owner.name
-          + "`, close its windows, and let its timers and delays end, which that command does not wait for");
-    if (existing && has_state(owner) && desired_.traits.contains(wanted.name))
-      note_unfit_state({*existing, traits_of(actual_.traits, existing->name)}, {wanted, traits}, what);
+    if (existing && has_state(*existing))
+      mark_unfit_state(*existing, wanted, what);
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
-    note_overtaking(wanted, has_state(owner), what);
-    note_inherited_times(wanted, desired_, actual_, what);
-    if (!existing && actual_.groups.contains(wanted.name)) {
-      what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
-      what.discards_data = true;
-    }
-    if (const auto* former = existing ? nullptr : former_name(wanted)) {
-      what.details.push_back("looks like actor " + *former
-                             + " under another name, but starts without its state and offsets, and repeats its "
-                               "outputs; renamed_from keeps them");
-      what.discards_data = true;
-    }
+    note_cycles(wanted, what);
+    if (!existing && actual_.groups.contains(wanted.name))
+      what.discard("takes over the existing group " + wanted.name + ", whose consumers would miss records");
+    if (const auto* former = existing ? nullptr : former_name(wanted))
+      what.discard("looks like actor " + *former
+                   + " under another name, but starts without its state and offsets, and repeats its "
+                     "outputs; renamed_from keeps them");
     // key_of() implies exactly-once.
     if (const auto* told = told_entity(wanted);
         told && !traits.repartitions && wanted.guarantee == metadata::actor_guarantee::at_least_once)
@@ -419,16 +425,14 @@ std::set<std::string> topics_to_prune(const desired_state& desired, const cluste
 
 } // namespace
 
-bool discards_records(std::string_view key, const std::string& from, const std::string& to) {
-  // As unsigned, -1 (no limit) is the largest.
-  auto limit = [](const std::string& text) {
-    return static_cast<std::uint64_t>(metadata::to_int64(text).value_or(-1));
-  };
-  if (key == "retention.ms" || key == "retention.bytes" || key == "min.compaction.lag.ms"
-      || key == "delete.retention.ms")
-    return limit(to) < limit(from);
-  auto gains = [&](const char* policy) { return to.find(policy) != to.npos && from.find(policy) == from.npos; };
-  return key == "cleanup.policy" && (gains("delete") || gains("compact"));
+void add_defaults(desired_state& desired, const cluster_state& actual) {
+  desired.stated_actors = desired.actors;
+  auto all = desired.actors;
+  for (const auto& [name, actor] : actual.actors)
+    if (!is_former_name(desired, name))
+      all.emplace(name, actor);
+  for (auto& [name, actor] : desired.actors)
+    actor = with_defaults(actor, {.traits = find_traits(desired.traits, name), .level = actual.level, .actors = &all});
 }
 
 std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor_definition& actor) {

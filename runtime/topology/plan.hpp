@@ -85,11 +85,11 @@ struct plan {
   std::vector<problem> problems;
 };
 
+/// Gives the declared actors their defaults; see actor_defaults.hpp. Call it once, after their traits are known.
+void add_defaults(desired_state& desired, const cluster_state& actual = {});
+
 /// Removals are always listed; `prune` says that they will be carried out, so that their data need not move.
 plan make_plan(const desired_state& desired, const cluster_state& actual, plan_scope scope, bool prune = false);
-
-/// Whether this change of a topic config deletes records that would otherwise be kept.
-bool discards_records(std::string_view key, const std::string& from, const std::string& to);
 
 /// Inputs, outputs and the dead-letter topic, each with the key that names it.
 std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor_definition& actor);

@@ -3,6 +3,7 @@
 
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/worker/placement/report.hpp"
 
 #include <troupe/handler_traits.hpp>
@@ -59,6 +60,8 @@ struct desired_state {
   actor_traits traits = {};
   /// By built-in actor and option: the metadata.version of the release that added the option to its type.
   std::map<std::string, std::map<std::string, std::int16_t>> option_levels = {};
+  /// The actors as the file states them, once add_defaults() has completed those in `actors`.
+  std::map<std::string, metadata::actor_definition> stated_actors = {};
 };
 
 struct partition_state {
@@ -107,6 +110,7 @@ struct cluster_state {
   bool auto_balance = false;                      ///< the controller fills and drains brokers itself
   actor_traits traits = {};                       ///< needed only for the actors that the file declares or renames
   std::vector<worker::node_report> programs = {}; ///< with the traits that running nodes report
+  metadata::metadata_level level = metadata::metadata_level::latest; ///< needed only if the file declares an actor
 };
 
 } // namespace troupe::topology

@@ -278,8 +278,6 @@ config::mistakes complete_lua_actor(config::actor_entry& entry, config::topology
     return {files.locate(*failure)};
   if (loaded.keeps_state())
     actor.options["keeps_state"] = "true";
-  if (!entry.places.keys.contains("guarantee") && !actor.is_queue())
-    actor.guarantee = metadata::actor_guarantee::exactly_once;
   if (const auto valid = metadata::parse_actor(actor.name, to_configs(actor)); !valid)
     return {files.locate({0, valid.error().detail})};
   // A module may have functions for the topics of other scripts.

@@ -24,7 +24,7 @@ std::optional<bool> script_takes_timers(const metadata::actor_definition& actor)
 void keep_script_an_entity(metadata::actor_definition& actor, const metadata::actor_definition& stored);
 
 /// Turns an entry of a topology file into the definition to store: reads options.script_file and the modules, loads the
-/// script, and sets options.keeps_state and the default guarantee. Adds its notes to the warnings of `file`.
+/// script, and sets options.keeps_state. Adds its notes to the warnings of `file`.
 config::mistakes complete_lua_actor(config::actor_entry& entry, config::topology& file);
 
 } // namespace troupe::builtin
