@@ -262,6 +262,8 @@ private:
         state.checkpoint = &known_.partitions[name];
       unflushed_.erase(name);
       unknown_batches what{state.tail.begin_of_batch_at(state.flushed_end()), flushed.end, flushed.last_segment};
+      if (may_be_mixed_)
+        what.write_ends = &flushed.write_ends;
       if (auto done = extend_partition(fs_, options_.path, name, what, *state.checkpoint,
                                        [this](const std::string& sentence) { report(sentence); });
           !done)

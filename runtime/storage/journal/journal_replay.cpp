@@ -16,12 +16,18 @@ bool journal_tail::add(const journal_entry& entry, offset flushed_end) {
   if (entry.base_offset < flushed_end || (entry.is_truncation() && entry.base_offset == flushed_end))
     last_flushed_epoch_ = no_leader_epoch;
   if (entry.flushed) {
-    flushed_ = flushed_segments{entry.next_offset, entry.flushed->base};
+    if (!flushed_)
+      flushed_.emplace();
+    flushed_->end = entry.next_offset;
+    flushed_->last_segment = entry.flushed->base;
+    flushed_->write_ends[entry.next_offset] = *entry.flushed;
     return true;
   }
   if (entry.is_truncation()) {
-    if (flushed_)
+    if (flushed_) {
       flushed_->end = std::min(flushed_->end, entry.next_offset);
+      flushed_->write_ends.erase(flushed_->write_ends.upper_bound(entry.next_offset), flushed_->write_ends.end());
+    }
     return true;
   }
   if (entry.next_offset < flushed_end)

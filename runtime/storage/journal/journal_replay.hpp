@@ -4,6 +4,7 @@
 #include "runtime/storage/journal/journal.hpp"
 #include "runtime/storage/log/log_types.hpp"
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@ namespace troupe::storage {
 struct flushed_segments {
   offset end; ///< everything below is in them, synced
   offset last_segment;
+  std::map<offset, segments_end> write_ends{}; ///< where the segments ended after each write, by the next offset
 };
 
 class journal_tail {

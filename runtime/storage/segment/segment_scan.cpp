@@ -57,31 +57,18 @@ public:
   partition_extension(file_system& fs, const std::string& directory, const topic_partition& partition,
                       const unknown_batches& what, const std::function<void(const std::string&)>& report)
       : fs_(fs), directory_(directory), partition_(partition), begin_(what.begin), end_(what.end),
-        last_segment_(what.last_segment), report_(report) {}
+        last_segment_(what.last_segment), write_ends_(what.write_ends), report_(report) {}
 
   result<void> run(partition_checkpoint& state) {
     if (state.log_start < state.flushed_end)
       begin_ = state.flushed_end; // only a log that was empty begins anew, and what is known of another one stays
-    auto bases = list_segments(fs_, directory_, partition_);
-    if (!bases)
-      return fail(std::move(bases));
-    std::erase_if(*bases, [&](segment_name name) {
-      return name.revision > 0 || (name.base < state.flushed_end && name.base != begin_) || name.base > last_segment_;
-    });
-    log_ = {state, epoch_cache{state.epochs}, producer_state{state.producers}, state.flushed_end};
-    if (begin_ < state.flushed_end)
-      log_.state.segments.clear(); // the first one takes the place of whatever lay below
-    auto next = bases->begin();
-    if (!log_.state.segments.empty() && next != bases->end() && next->base == log_.state.segments.back().base)
-      ++next;
-    while (log_.state.flushed_end < end_) {
-      if (!log_.state.segments.empty())
-        if (auto scanned = scan(next == bases->end() ? end_ : std::min(end_, next->base));
-            !scanned && (scanned.error() != errc::not_found || next != bases->end()))
-          return scanned; // a last segment that is missing is reported below
-      if (next == bases->end() || log_.state.flushed_end >= end_)
-        break;
-      log_.state.segments.push_back({(next++)->base, 0, no_timestamp, {}});
+    confirmed_end_ = state.flushed_end;
+    if (auto scanned = scan_segments(state, end_); !scanned)
+      return scanned;
+    if (write_ends_ && log_.state.flushed_end < end_ && log_.state.flushed_end > confirmed_end_) {
+      reports_damage_ = false; // the first scan has reported it
+      if (auto scanned = scan_segments(state, confirmed_end_); !scanned)
+        return scanned;
     }
     if (log_.state.flushed_end < end_)
       report_(partition_.to_string() + ": offsets " + std::to_string(log_.state.flushed_end.value()) + " to "
@@ -94,6 +81,41 @@ public:
   }
 
 private:
+  /// Sets `log_` to the checkpoint and the batches behind it, up to `end`.
+  result<void> scan_segments(const partition_checkpoint& state, offset end) {
+    auto bases = list_segments(fs_, directory_, partition_);
+    if (!bases)
+      return fail(std::move(bases));
+    std::erase_if(*bases, [&](segment_name name) {
+      return name.revision > 0 || (name.base < state.flushed_end && name.base != begin_) || name.base > last_segment_;
+    });
+    log_ = {state, epoch_cache{state.epochs}, producer_state{state.producers}, state.flushed_end};
+    if (begin_ < state.flushed_end)
+      log_.state.segments.clear(); // the first one takes the place of whatever lay below
+    auto next = bases->begin();
+    if (!log_.state.segments.empty() && next != bases->end() && next->base == log_.state.segments.back().base)
+      ++next;
+    while (log_.state.flushed_end < end) {
+      if (!log_.state.segments.empty())
+        if (auto scanned = scan(next == bases->end() ? end : std::min(end, next->base));
+            !scanned && (scanned.error() != errc::not_found || next != bases->end()))
+          return scanned; // a last segment that is missing is reported by run()
+      if (next == bases->end() || log_.state.flushed_end >= end)
+        break;
+      log_.state.segments.push_back({(next++)->base, 0, no_timestamp, {}});
+    }
+    return {};
+  }
+
+  /// Whether the journal knows of a write that ended where the scan is.
+  bool is_at_end_of_write() const {
+    if (!write_ends_)
+      return false;
+    const auto& last = log_.state.segments.back();
+    const auto write = write_ends_->find(log_.state.flushed_end);
+    return write != write_ends_->end() && write->second == segments_end{last.base, last.size_bytes};
+  }
+
   /// Adds the batches of the last segment, from where it ends to `stop`.
   result<void> scan(offset stop) {
     auto& segment = log_.state.segments.back();
@@ -115,12 +137,15 @@ private:
       if (source.is_all_unreadable())
         return fail(errc::io_error, "no block of " + path + " can be read");
       if (auto& damage = walk.damaged(); damage) {
-        report_(path + " at " + std::to_string(damage->position) + ": " + damage->sentence);
+        if (reports_damage_)
+          report_(path + " at " + std::to_string(damage->position) + ": " + damage->sentence);
         log_.state.transactions.note_gap(damage->expected);
       }
       if (!*batch || (*batch)->view.next_offset() > stop)
         break;
       log_.add(facts_of((*batch)->view), walk);
+      if (is_at_end_of_write())
+        confirmed_end_ = log_.state.flushed_end;
     }
     return {};
   }
@@ -131,6 +156,9 @@ private:
   offset begin_;
   offset end_;
   offset last_segment_;
+  const std::map<offset, segments_end>* write_ends_;
+  offset confirmed_end_{0}; ///< of the last write that the journal and the segments agree on
+  bool reports_damage_ = true;
   const std::function<void(const std::string&)>& report_;
   scanned_log log_;
 };

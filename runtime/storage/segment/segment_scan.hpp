@@ -8,6 +8,7 @@
 #include <troupe/error.hpp>
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,9 @@ struct unknown_batches {
   offset begin; ///< the checkpoint's end, or below it if the log starts within the first batch
   offset end;
   offset last_segment; ///< that holds some of them
+  /// Set if the segments may be from an older snapshot than the journal: where they ended after each write. If they end
+  /// before `end`, they may hold a torn or an abandoned write, so they count only up to the last write that fits.
+  const std::map<offset, segments_end>* write_ends = nullptr;
 };
 
 /// Takes them into the checkpoint. `report` gets a sentence if some are damaged or missing. Errors are the files'.

@@ -46,6 +46,13 @@ result<recovered_logs> recover_logs(test::simulated_file_system& disk, const con
   });
 }
 
+std::string describe(const storage::log_outline& log) {
+  auto text = std::to_string(log.start.value()) + " to " + std::to_string(log.end.value());
+  for (const auto& [epoch, start] : log.epochs)
+    text += " (epoch " + std::to_string(epoch.value()) + " from " + std::to_string(start.value()) + ')';
+  return text;
+}
+
 /// `mixed` must have what both snapshots have, unless it `may_lack` that, and must be of one history.
 std::string compare_logs(const recovered_logs& older, const recovered_logs& newer, recovered_logs mixed,
                          bool may_lack) {
@@ -60,7 +67,8 @@ std::string compare_logs(const recovered_logs& older, const recovered_logs& newe
              + std::to_string(owed_end.value());
     auto agrees_with = [&](const auto& other) { return shared_end(log, other) >= std::min(log.end, other.end); };
     if (!agrees_with(first) && !agrees_with(second->second))
-      return name.to_string() + " has records of two histories";
+      return name.to_string() + " has records of two histories: older " + describe(first) + ", newer "
+             + describe(second->second) + ", mixed " + describe(log);
   }
   return {};
 }

@@ -6,6 +6,7 @@
 #include "runtime/storage/segment/index_file.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_reader.hpp"
+#include "runtime/storage/segment/segment_scan.hpp"
 #include "tests/unit/runtime/storage/log/partition_log_workshop.hpp"
 
 #include <algorithm>
@@ -311,6 +312,30 @@ CAF_TEST(the offline check looks at it and finds damage in it) {
   auto d = node.open();
   CAF_CHECK(!d->report.damage.empty());
   CAF_CHECK_EQUAL(d->partitions[log_partition(0)].checkpoint.flushed_end.value(), 6);
+}
+
+CAF_TEST(segments that are older than their journal count up to the last write that it confirms) {
+  interrupted node;
+  auto end_after_extension = [&](const std::map<offset, segments_end>* write_ends) {
+    auto state = load_checkpoint(node.disk, "data").value().state.partitions.at(log_partition(0));
+    std::vector<std::string> reports;
+    const unknown_batches what{offset{2}, offset{9}, offset{0}, write_ends};
+    CAF_REQUIRE(extend_partition(node.disk, "data", log_partition(0), what, state,
+                                 [&](const std::string& one) { reports.push_back(one); }));
+    CAF_REQUIRE_EQUAL(reports.size(), 1u);
+    CAF_CHECK(reports[0].ends_with(std::to_string(state.flushed_end.value()) + " to 8 were flushed, and are missing"));
+    CAF_CHECK_EQUAL(state.segments.back().size_bytes,
+                    static_cast<std::size_t>(state.flushed_end.value()) * batch_bytes);
+    return state.flushed_end.value();
+  };
+  CAF_CHECK_EQUAL(end_after_extension(nullptr), 6);
+  std::map<offset, segments_end> write_ends{{offset{9}, {offset{0}, 9 * batch_bytes}}};
+  CAF_CHECK_EQUAL(end_after_extension(&write_ends), 2);
+  write_ends[offset{3}] = {offset{0}, 3 * batch_bytes};
+  write_ends[offset{6}] = {offset{0}, 6 * batch_bytes + 1}; // other records with the same offsets
+  CAF_CHECK_EQUAL(end_after_extension(&write_ends), 3);
+  write_ends[offset{6}] = {offset{0}, 6 * batch_bytes};
+  CAF_CHECK_EQUAL(end_after_extension(&write_ends), 6);
 }
 
 CAF_TEST(it is found after the checkpoint is lost) {
