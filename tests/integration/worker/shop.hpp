@@ -91,7 +91,9 @@ public:
   }
 
   admin_client admin{client()};
-  actor_definition actor{.name = "a", .type = "tested", .inputs = {"in"}, .outputs = {"out"}};
+  /// A test that is about exactly-once sets that.
+  actor_definition actor{
+      .name = "a", .type = "tested", .inputs = {"in"}, .outputs = {"out"}, .guarantee = actor_guarantee::at_least_once};
 };
 
 } // namespace troupe::test

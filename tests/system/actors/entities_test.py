@@ -80,7 +80,7 @@ def a_killed_rescale_and_a_rename_lose_nothing():
         app.apply(TOPOLOGY + 'store = "disk"\nstandbys = 1\n')
         app.command("produce", "in", "--input-format", "json", "--keep-partitions", lines=deposits(keys, 2))
         await_balances(app, "a", keys, 2)
-        check("troupe actor rescale a" in app.run("topic", "alter", "in", "--partitions", 3).err, "no warning")
+        check("troupe actor rescale a" in app.run("topic", "alter", "in", "--partitions", 3, "--yes").err, "no warning")
         process.wait_until(lambda: "troupe actor rescale a" in app.run("status", code=None).text, 30, "the status", 0.3)
         for step in range(8):
             command = process.launch(

@@ -29,7 +29,7 @@ def options_are_set_shown_and_reset(broker):
     listed = {o["name"] for o in troupe("config", "list", "--json").rows if o["of"] == "topic"}
     check_equal(set(options), listed, "options that the node tells and that the program lists")
 
-    broker.run("topic", "alter", "options", "-o", "retention.ms=1h", "-o", "cleanup.policy=delete", "--reset", "segment.bytes")
+    broker.run("topic", "alter", "options", "-o", "retention.ms=1h", "-o", "cleanup.policy=delete", "--reset", "segment.bytes", "--yes")
     options = options_of(broker, "options")
     check_equal((options["retention.ms"]["value"], options["segment.bytes"]["source"]), ("3600000", "default"), "after alter")
     text = broker.run("topic", "describe", "options").out

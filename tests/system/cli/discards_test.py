@@ -90,6 +90,30 @@ def scripts_and_harmless_changes_are_not_asked(broker):
 
 
 @cases.case
+def a_script_must_confirm_a_setting_that_discards(broker):
+    def retention():
+        (topic,) = broker.command("topic", "describe", "shortened")
+        return {option["name"]: option["value"] for option in topic["options"]}["retention.ms"]
+
+    filled(broker, "shortened")
+    for line in (
+        "cluster config alter -o log.retention.ms=3d",
+        "topic alter shortened -o retention.ms=2d",
+    ):
+        before = retention()
+        for flags in ((), ("--json",)):
+            check_contains(broker.refused(*line.split(), *flags), "discards records older than", "--yes")
+        check_equal(retention(), before, f"the retention after `{line}` was refused")
+        broker.run(*line.split(), "--yes")
+        check(retention() != before, f"`{line} --yes` has changed nothing")
+    check_contains(
+        broker.refused("topic", "alter", "shortened", "-o", "cleanup.policy=compact"), "last one of each key"
+    )
+    broker.run("topic", "alter", "shortened", "-o", "retention.ms=-1")
+    broker.run("cluster", "config", "alter", "--reset", "log.retention.ms", "--yes")
+
+
+@cases.case
 def the_command_line_the_plan_and_the_console_agree(broker):
     topic, console, file = filled(broker, "agreed"), console_api.Console(broker.admin_port), broker.folder / "t.toml"
     for key, value, count in (

@@ -83,7 +83,7 @@ def a_throttled_cleaner_resumes_with_several_threads(broker):
         broker.run("produce", "compacted", "-k:", "-p", partition, input=b"other:new\n")
     check_equal(broker.stop(), 0, "exit code")  # writes the segments, which otherwise takes seconds
     broker.start()
-    broker.run("topic", "alter", "compacted", "-ccleanup.policy=compact")
+    broker.run("topic", "alter", "compacted", "-ccleanup.policy=compact", "--yes")
     time.sleep(1.5)  # an unthrottled cleaner finishes meanwhile
     check(values().count("old") >= 3000, "the throttle had no effect")
     alter(broker, "--reset=log.cleaner.io.max.bytes.per.second", "-clog.cleaner.threads=3")

@@ -55,7 +55,7 @@ def read_describe_and_delete(broker):
     broker.run("topic", "delete", "deleted")
     broker.run("topic", "delete-records", "trimmed", "--before", 25)
     check_equal(count("trimmed"), 5, "records after delete-records")
-    broker.run("topic", "alter", "expired", "-o", "retention.ms=1")
+    broker.run("topic", "alter", "expired", "-o", "retention.ms=1", "--yes")
     # The last MiB may be in the journal only, where it stays until it can be flushed.
     process.wait_until(lambda: count("expired") <= 10, 20, "retention", step_s=0.2)
 

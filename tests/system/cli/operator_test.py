@@ -178,13 +178,13 @@ def zsh_completes(broker):
 @cases.case
 def broker_configs_are_altered(broker):
     broker.create_topic("inheriting")
-    broker.run("cluster", "config", "alter", "--config", "log_retention_ms=2h")
+    broker.run("cluster", "config", "alter", "--config", "log_retention_ms=2h", "--yes")
     broker.run("cluster", "config", "alter", "--config", "log.retention.ms=3h", "--dry-run")
     check_equal(options_of(broker, "inheriting")["retention.ms"]["value"], "7200000", "the topic's retention")
     sources = {c["name"]: c["source"] for c in broker.command("cluster", "config", "describe", "--broker", 1)}
     check_equal(sources["log.retention.ms"], "cluster", "the source")
     check("no.such" in broker.refused("cluster", "config", "alter", "-c", "no.such=1"), "an unknown config")
-    broker.run("cluster", "config", "alter", "--reset", "log.retention.ms")
+    broker.run("cluster", "config", "alter", "--reset", "log.retention.ms", "--yes")
     check_equal(broker.command("cluster", "config", "describe"), [], "overrides")
 
 

@@ -139,7 +139,7 @@ def verify_finds_configs_and_offsets_that_are_not_copied():
             data=shutil.copytree(source.data, source.folder / "copy"),
         ):
             source.port = process.free_port()
-            source.start().run("topic", "alter", "orders", "-o", "retention.ms=5000000")
+            source.start().run("topic", "alter", "orders", "-o", "retention.ms=5000000", "--yes")
             source.commit("billing", "orders", 8)
             check_equal(
                 [one["message"] for one in link.differences("--source", source.address)],

@@ -85,7 +85,7 @@ def compact(source, topic, is_done):
         write(source, topic, ["roll:x"])
         return is_done(records(source, topic))
 
-    source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=0")
+    source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=0", "--yes")
     expect(roll, True, f"compaction of {topic}")
     source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=86400000")
 

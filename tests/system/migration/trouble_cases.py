@@ -63,7 +63,7 @@ def records_that_retention_deleted_are_skipped_only_on_request(kafka):
         link = target.link(kafka, "overtaken")
         link("pause")
         write(kafka, "overtaken", numbered(50, 100))
-        kafka.run("topic", "alter", "overtaken", "-o", "retention.ms=1")
+        kafka.run("topic", "alter", "overtaken", "-o", "retention.ms=1", "--yes")
         expect(lambda: bounds(kafka, "overtaken"), (100, 100), "retention")
         kafka.run("topic", "alter", "overtaken", "--reset", "retention.ms")
         write(kafka, "overtaken", numbered(100, 110))

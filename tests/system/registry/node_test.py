@@ -97,7 +97,7 @@ def the_topic_is_guarded_only_while_the_registry_is_on():
     with node.Node(broker.folder, settings={"admin_listener": "off"}) as plain, plain.connect() as connection:
         connection.await_leadership(TOPIC, 0)
         check_equal(connection.produce(TOPIC, 0, record)[0], 0, "producing without the registry")
-        plain.command("topic", "alter", TOPIC, "-o", "cleanup.policy=delete")
+        plain.command("topic", "alter", TOPIC, "-o", "cleanup.policy=delete", "--yes")
         plain.create_topic("orders", configs=VALIDATED)
         check_equal(
             connection.produce("orders", 0, wire.batch([framed(1)]))[0], INVALID_RECORD, "validation without a registry"

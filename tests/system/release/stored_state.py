@@ -41,7 +41,7 @@ def populate(broker):
         )
     released.force_snapshot(broker, "events")
     # From here on, metadata changes are in the log after the snapshot.
-    first.command("topic", "alter", "events", "--partitions", 3, "--option", "retention.bytes=1GiB")
+    first.command("topic", "alter", "events", "--partitions", 3, "--option", "retention.bytes=1GiB", "--yes")
     for topic, partition in (("events", 0), ("events", 1), ("events", 2), ("stamped", 0), ("deleted", 0)):
         for codec in wire.CODECS.values():
             lines = "".join(f"key-{i}:{codec * i}\n" for i in range(10)).encode()

@@ -293,6 +293,8 @@ REGISTRY_ROUTES = (
 APPLICATION = """topic = [{name = "copies", partitions = 3}, {name = "failed"}]
 actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copies"], dead_letter_topic = "failed"}]
 """
+# 0.9.0 ran these without --yes in a script. They discard records, so they now need it, as the upgrade steps say.
+NEEDING_CONFIRMATION = ("cluster config alter --config log.retention.bytes=1GiB",)
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
 
@@ -457,6 +459,8 @@ def running_cluster():
         for line in lines:
             words = line.replace("ADMIN", first.admin).replace("SOURCE", source.address)
             words = words.replace("SECOND_DISK", f"{first.data}-2")
+            if line in NEEDING_CONFIRMATION:
+                words += " --yes"
             if "STORE" in line:
                 words = words.replace("STORE", released.store_url(brokers))
             yield from outcome(line + state, words + flag, folder, {"TROUPE_SERVER": first.address})

@@ -20,7 +20,7 @@ FLOW = 'inputs = ["@-in"]\noutputs = ["@-out"]\n'
 # The actor @ of each setup, and the actors before it. It works once @-out has as many records as there are keys.
 SETUPS = {
     "copy": f'type = "copy"\n{FLOW}dead_letter_topic = "@-dead"',
-    "exact": f'type = "copy"\n{FLOW}guarantee = "exactly-once"',
+    "repeating": f'type = "copy"\n{FLOW}guarantee = "at-least-once"',
     "queue": f'type = "copy"\n{FLOW}mode = "queue"',
     "delay": f'type = "delay"\n{FLOW}options.after = "1ms"',
     "http": f'type = "http"\n{FLOW}options.url = "URL"',
@@ -149,7 +149,7 @@ def each_actor_works_or_is_reported(broker, trials):
 
 @cases.case
 def the_wait_and_the_console_name_a_lasting_obstacle(broker, trials):
-    for lacks, words in (("create on topic delay-.*-changelog", "cannot create"), ("read on group exact", "group")):
+    for lacks, words in (("create on topic delay-.*-changelog", "cannot create"), ("read on group copy", "group")):
         (name,) = [trial.name for trial in trials if re.search(lacks, trial.missing or "")]
         waited = broker.refused("actor", "wait", name, "--give-up", "8s")
         check(words in waited and "AUTHORIZATION_FAILED" in waited, f"actor wait {name}: {waited}")

@@ -40,6 +40,7 @@ def a_grant_follows_the_definition_and_spares_other_acls():
         broker.run("acl", "add", "--user", "billing", "--operation", "read", "--topic", "orders")
         broker.run("acl", "add", "--user", "app", "--deny", "--operation", "read", "--topic", "secrets")
         granted = ["read on group copier", "read on topic orders", "write on topic copies"]
+        granted.append("write on transactional-id prefix copier-")
         file = write(broker, copier())
         check_equal(acl_steps(broker, file), [("create", f"allow User:app {one}") for one in granted], "the plan")
         check_contains(broker.run("apply", file).out, "granted to actor copier")
@@ -53,7 +54,7 @@ def a_grant_follows_the_definition_and_spares_other_acls():
         ]
         check_equal(acl_steps(broker, file), changes, "the plan for another output")
         broker.run("apply", file, "--prune", "--yes")
-        check_equal(len(broker.command("acl", "list")), 5, "the ACLs")
+        check_equal(len(broker.command("acl", "list")), 6, "the ACLs")
         broker.run("acl", "add", "--user", "app", "--deny", "--operation", "write", "--topic", "others")
         check_contains(broker.run("plan", file).err, "write on topic others", "a DENY overrides its grant")
 
@@ -65,7 +66,7 @@ def an_actor_keeps_its_acls_until_it_has_changed():
 
     with secured() as broker:
         broker.run("apply", write(broker, copier(), copier("second", "others")))
-        check_equal(steps(copier()), [("delete", "actor"), ("delete", "acl"), ("delete", "acl")], "a deletion")
+        check_equal(steps(copier()), [("delete", "actor")] + [("delete", "acl")] * 3, "a deletion")
         changed = copier(output="others"), copier("second", "others")
         check_equal(steps(*changed), [("update", "actor"), ("delete", "acl")], "a change")
 
@@ -103,7 +104,7 @@ def a_file_without_the_line_grants_nothing():
         for more in ("", "grant_acls = false"):
             file = write(broker, copier(more=more))
             check_equal(acl_steps(broker, file), [], "the plan")
-            check_equal(broker.run("plan", file).err.count("lacks the ACL `allow User:native"), 3, "the notes")
+            check_equal(broker.run("plan", file).err.count("lacks the ACL `allow User:native"), 4, "the notes")
         check_contains(
             broker.refused("plan", write(broker, copier(more='grant_acls = "all"')), code=2), "true or false"
         )
@@ -132,9 +133,11 @@ def a_grant_needs_the_rights_that_its_acls_need():
 
 @cases.case
 def a_grant_does_not_reach_the_transactions_of_another_actor():
-    exact = 'grant_acls = true\nguarantee = "exactly-once"'
+    granted = "grant_acls = true"
     with secured() as broker:
-        file = write(broker, copier("pay", more=exact), copier("pay-eu", "others", exact + '\nprincipal = "User:eu"'))
+        file = write(
+            broker, copier("pay", more=granted), copier("pay-eu", "others", granted + '\nprincipal = "User:eu"')
+        )
         prefixes = [
             re.search(r"pay-\w*", name)[0] for _, name in acl_steps(broker, file) if "native write on trans" in name
         ]

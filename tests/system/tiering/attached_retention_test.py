@@ -12,7 +12,7 @@ RECORDS = list(range(10))
 
 
 def set_default_retention(brokers, retention_ms):
-    brokers.run("cluster", "config", "alter", "-c", f"log.retention.ms={retention_ms}")
+    brokers.run("cluster", "config", "alter", "-c", f"log.retention.ms={retention_ms}", "--yes")
 
 
 def await_expiry(brokers, topic):
@@ -33,7 +33,7 @@ def a_topic_that_keeps_its_disks_keeps_its_retention():
         brokers.produce_numbers(brokers.add_topic("other-plain"), RECORDS)
         older = copy_disk(brokers)
         for topic in ("tiered", "compacted", "plain", "other"):
-            brokers.run("topic", "alter", topic, "-o", "retention.ms=1")
+            brokers.run("topic", "alter", topic, "-o", "retention.ms=1", "--yes")
         set_default_retention(brokers, 1)
         brokers.run("topic", "delete", "other-plain")
         await_expiry(brokers, "tiered")
@@ -127,8 +127,8 @@ def a_retention_that_compaction_ignores_in_the_store_deletes_nothing():
             brokers.produce_numbers(topic, RECORDS, keys=1000)
         write(brokers, RECORDS, brokers.add_topic("events", TIERED))
         older = copy_disk(brokers)
-        brokers.run("topic", "alter", "own", "-o", "cleanup.policy=compact", "-o", "retention.ms=1")
-        brokers.run("topic", "alter", "inheriting", "-o", "cleanup.policy=compact")
+        brokers.run("topic", "alter", "own", "-o", "cleanup.policy=compact", "-o", "retention.ms=1", "--yes")
+        brokers.run("topic", "alter", "inheriting", "-o", "cleanup.policy=compact", "--yes")
         set_default_retention(brokers, 1)
         write(brokers, RECORDS, "events")
         brokers.await_backup()

@@ -139,7 +139,7 @@ def a_deletion_that_removed_no_object_follows_the_choice():
 def attach_names_a_deletion_that_the_cleanup_policy_refuses():
     with lose_deletions({"cleanup.policy": "compact,delete"}) as older:
         await_status(older, 1, "troupe tier attach")
-        older.run("topic", "alter", "grown", "-o", "cleanup.policy=compact")
+        older.run("topic", "alter", "grown", "-o", "cleanup.policy=compact", "--yes")
         check_contains(attach(older, "store"), "grown/0 keeps the records below offset 4", "is attached")
 
 

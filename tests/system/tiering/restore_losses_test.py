@@ -189,7 +189,7 @@ def damaged_and_empty_backups():
         check_contains(target.restore_with_late_damage(newest), "cannot read the store")
         target.produce_numbers("expired", [1])
         check_equal([one[1] for one in target.records("expired")], [300], "the offset after an empty backup")
-        target.run("topic", "alter", "prices", "-o", "remote.log.copy.disable=true")
+        target.run("topic", "alter", "prices", "-o", "remote.log.copy.disable=true", "--yes")
         target.produce_numbers("prices", range(30))
         flip_byte(newest, DATA_BYTE)
         for flags in (("--dry-run",), ()):

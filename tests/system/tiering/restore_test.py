@@ -116,7 +116,7 @@ def fill(source):
     source.run("group", "reset-offsets", "ahead", "--topic", "order-counts", "--to", "end")
     source.run("consume", "payments", "--queue", "-g", "workers", "--from-beginning", "-c", 5)
     source.run("group", "config", "workers", "--config", "share.record.lock.duration.ms=20000")
-    source.run("cluster", "config", "alter", "--config", "log.retention.ms=36h")
+    source.run("cluster", "config", "alter", "--config", "log.retention.ms=36h", "--yes")
     (source.folder / "password").write_text(secure_node.PASSWORD)
     source.run("user", "create", secure_node.USER, "--password-file", source.folder / "password")
     source.run("acl", "add", "--user", secure_node.USER, "--consumer", "--topic", "payments", "--group", "billing")
@@ -305,7 +305,7 @@ def an_interrupted_restore_continues_with_a_node_down():
 def records_that_the_source_drops_during_the_prompt_are_named():
     turn_off = ("-o", "remote.storage.enable=false", "-o", "remote.log.delete.on.disable=true")
     with StoreCluster(new_store()) as source:
-        for topic, *command in (("cut", "delete-records", "--before", 10), ("off", "alter", *turn_off)):
+        for topic, *command in (("cut", "delete-records", "--before", 10), ("off", "alter", *turn_off, "--yes")):
             source.add_topic(topic, TIERED)
             source.produce_numbers(topic, range(10))
             source.await_backup(topic)

@@ -20,7 +20,7 @@ def scenario(function):
 
 def alter(brokers, topic, configs):
     brokers.command(
-        "topic", "alter", topic, *(word for key, value in configs.items() for word in ("-o", f"{key}={value}"))
+        "topic", "alter", topic, *(word for key, value in configs.items() for word in ("-o", f"{key}={value}")), "--yes"
     )
 
 

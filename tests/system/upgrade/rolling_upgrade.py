@@ -108,7 +108,9 @@ class Upgrade:
             for replicas in (2, 3):
                 member.command("cluster", "reassign", topic, "--replication-factor", replicas)
             member.command("topic", "create", f"{topic}-deleted")
-            member.command("topic", "alter", f"{topic}-deleted", "--partitions", 2, "--option", "retention.ms=1h")
+            member.command(
+                "topic", "alter", f"{topic}-deleted", "--partitions", 2, "--option", "retention.ms=1h", "--yes"
+            )
             (found,) = member.command("topic", "describe", f"{topic}-deleted")
             check_equal(len(found["partitions"]), 2, "partitions of an altered topic")
             check_equal(

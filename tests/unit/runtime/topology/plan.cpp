@@ -3,6 +3,7 @@
 #include "runtime/topology/plan.hpp"
 
 #include "runtime/base/random.hpp"
+#include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/drawing.hpp"
 
 #include "caf/test/unit_test.hpp"
@@ -109,6 +110,19 @@ CAF_TEST(configs that discard records are marked) {
   CAF_CHECK_EQUAL(summary(plan_scope::additive), "");
 }
 
+CAF_TEST(turning off tiering or a backup is marked) {
+  auto& topic = actual.topics["t"];
+  topic.defaults["remote.storage.enable"] = topic.defaults["remote.log.copy.disable"] = "false";
+  topic.overrides = {{"remote.storage.enable", "true"}};
+  CAF_CHECK_EQUAL(summary(), "~t![remote.storage.enable: true -> false (default)]");
+  desired.topics["t"].configs = {{"remote.storage.enable", "false"}};
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "~t![remote.storage.enable: true -> false]");
+  desired.topics["t"].configs = {{"remote.storage.enable", "true"}, {"remote.log.copy.disable", "true"}};
+  CAF_CHECK_EQUAL(summary(), "~t[remote.log.copy.disable: false -> true]");
+  topic.defaults["cleanup.policy"] = "compact";
+  CAF_CHECK_EQUAL(summary(), "~t![remote.log.copy.disable: false -> true]");
+}
+
 CAF_TEST(an actor needs its topics and a node with its type) {
   auto& actor = desired.actors["a"] = {"a", "count", {"t"}, {"u"}};
   CAF_CHECK_EQUAL(summary(), "?actor a outputs?actor a type");
@@ -213,35 +227,6 @@ CAF_TEST(an actor that closes such a cycle is pointed out too) {
   CAF_CHECK(summary().find("on a cycle with silence") != std::string::npos);
 }
 
-CAF_TEST(what an inherited time means for retention and for a delay is pointed out) {
-  auto says = [this](const char* text) { return summary().find(text) != std::string::npos; };
-  for (auto& [id, worker] : actual.workers)
-    worker.types = {"lua", "delay"};
-  desired.traits["split"] = {.passes_time_on = true, .runs_script = true};
-  desired.traits["remind"] = {.delays_records = true, .delays_from_timestamp = true};
-  desired.topics["picks"] = desired.topics["reminders"] = {3};
-  auto& split = desired.actors["split"] = {"split", "lua", {"t"}, {"picks"}};
-  CAF_CHECK(!says("their input's time"));
-  desired.topics["t"].configs["retention.ms"] = "-1";
-  CAF_CHECK(says("picks has a shorter retention than t"));
-  desired.topics["picks"].configs["cleanup.policy"] = "compact";
-  CAF_CHECK(!says("their input's time"));
-  desired.actors["remind"] = {"remind", "delay", {"picks"}, {"reminders"}};
-  desired.actors["remind"].options = {{"after", "1h"}};
-  CAF_CHECK(says("from which remind counts its delay"));
-  CAF_CHECK(says("except for troupe.send(topic, record)"));
-  split.states_default_timestamps = true;
-  CAF_CHECK(!says("their input's time"));
-  for (auto& [id, worker] : actual.workers)
-    worker.types = {"copy", "delay"};
-  split.type = "copy";
-  desired.traits["split"] = {.passes_time_on = true, .sends_whole_records = true};
-  CAF_CHECK(says("message.timestamp.type = \"LogAppendTime\" in topic picks"));
-  CAF_CHECK(!says("timestamps = \"now\""));
-  desired.topics["picks"].configs["message.timestamp.type"] = "LogAppendTime";
-  CAF_CHECK(!says("their input's time"));
-}
-
 CAF_TEST(the traits of any type decide whether its state fits a change) {
   for (auto& [id, worker] : actual.workers)
     worker.types = {"own"};
@@ -251,7 +236,7 @@ CAF_TEST(the traits of any type decide whether its state fits a change) {
   actual.traits["a"] = desired.traits["a"] = {.takes_timers = true};
   CAF_CHECK_EQUAL(summary(), "~a[options.by: (none) -> user]");
   desired.traits["a"] = {};
-  CAF_CHECK(summary().starts_with("~a[") && summary().find("each timer that is still set") != std::string::npos);
+  CAF_CHECK(summary().starts_with("~a!") && summary().find("each timer that is still set") != std::string::npos);
   desired.traits["a"] = {.takes_timers = true, .key_option = "by"};
   CAF_CHECK(summary().starts_with("~a!") && summary().find("former keys") != std::string::npos);
   desired.traits["a"] = {.is_stateless = true};
@@ -260,28 +245,50 @@ CAF_TEST(the traits of any type decide whether its state fits a change) {
   CAF_CHECK_EQUAL(summary(), "~a[options.by: (none) -> user]");
 }
 
-CAF_TEST(inputs of unequal depth and a new type for existing state are pointed out) {
+CAF_TEST(a new type for existing state is marked whatever is known of the types) {
   for (auto& [id, worker] : actual.workers)
-    worker = {worker.name, {"copy", "ledger", "other"}, {"ledger"}};
-  desired.topics["parsed"] = {3};
-  desired.actors["parser"] = {"parser", "copy", {"t"}, {"parsed"}};
-  auto& ledger = desired.actors["ledger"] = {"ledger", "ledger", {"parsed", "t"}};
-  CAF_CHECK(summary().find("wait_for_upstream = true keeps their order") != std::string::npos);
-  ledger.wait_for_upstream = true;
-  CAF_CHECK(summary().find("keeps their order") == std::string::npos);
-  actual.actors["ledger"] = ledger;
-  actual.topics["ledger-changelog"] = actual.topics["t"];
-  CAF_CHECK(summary().find("abandons its timers") == std::string::npos);
-  ledger.type = "other";
-  CAF_CHECK(summary().find("abandons its timers") != std::string::npos);
+    worker.types = {"ledger", "other"};
+  actual.actors["a"] = {"a", "ledger", {"t"}};
+  desired.actors["a"] = {"a", "other", {"t"}};
+  CAF_CHECK_EQUAL(summary(), "~a[type: ledger -> other]"); // it has never had state
+  actual.topics["a-changelog"] = actual.topics["t"];
+  for (const auto scope : {plan_scope::everything, plan_scope::additive})
+    CAF_CHECK(summary(scope).starts_with("~a![type: ledger -> other][unless the new type reads the same state"));
+  actual.traits["a"] = desired.traits["a"] = {.takes_timers = true};
+  CAF_CHECK(summary().starts_with("~a!"));
+  actual.traits["a"] = {.is_stateless = true};
+  CAF_CHECK_EQUAL(summary(), "~a[type: ledger -> other]");
 }
 
-CAF_TEST(a table that another actor writes is pointed out) {
-  desired.topics["rows"] = {3};
-  desired.actors["reader"] = {.name = "reader", .type = "copy", .inputs = {"t"}, .tables = {"rows"}};
-  CAF_CHECK(summary().find("keeps their order") == std::string::npos);
-  desired.actors["writer"] = {"writer", "copy", {"t"}, {"rows"}};
-  CAF_CHECK(summary().find("keeps their order") != std::string::npos);
+CAF_TEST(a default is listed when it changes an existing actor) {
+  actual.level = metadata::metadata_level::lowest_served;
+  desired.actors["new"] = {"new", "copy", {"t"}};
+  desired.actors["old"] = actual.actors["old"] = {"old", "copy", {"t"}};
+  desired.actors["stated"] = actual.actors["stated"] = {"stated", "copy", {"t"}};
+  desired.actors["stated"].guarantee = metadata::actor_guarantee::at_least_once;
+  add_defaults(desired, actual);
+  CAF_CHECK_EQUAL(summary(), "+new[inputs: t][type: copy]~old[guarantee: at-least-once -> exactly-once (default)]");
+  CAF_CHECK_EQUAL(summary(plan_scope::missing), "+new[inputs: t][type: copy]");
+  actual.actors = desired.actors;
+  CAF_CHECK(actual.actors["new"].guarantee == metadata::actor_guarantee::exactly_once);
+  CAF_CHECK_EQUAL(summary(), "");
+}
+
+CAF_TEST(a stream is exactly once unless its results are outside the cluster) {
+  auto is_exact = [](metadata::actor_definition actor, std::optional<handler_traits> traits) {
+    return with_defaults(std::move(actor), {.traits = traits}).guarantee == metadata::actor_guarantee::exactly_once;
+  };
+  const metadata::actor_definition sink{"a", "any", {"t"}};
+  const metadata::actor_definition filter{"a", "any", {"t"}, {"u"}};
+  CAF_CHECK(is_exact(sink, std::nullopt) && is_exact(filter, std::nullopt));
+  CAF_CHECK(is_exact({"a", "any", {}, {"u"}}, handler_traits{.reads_files = true}));
+  CAF_CHECK(is_exact(filter, handler_traits{.posts_records = true}));
+  CAF_CHECK(!is_exact(sink, handler_traits{.posts_records = true}));
+  CAF_CHECK(!is_exact(sink, handler_traits{.writes_files = true}));
+  auto queue = filter;
+  queue.mode = metadata::actor_mode::queue;
+  CAF_CHECK(!is_exact(queue, std::nullopt));
+  CAF_CHECK(!is_exact(*metadata::parse_actor("a", {{"type", "any"}, {"guarantee", "at-least-once"}}), std::nullopt));
 }
 
 CAF_TEST(an actor cannot use its own changelog) {
