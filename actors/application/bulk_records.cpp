@@ -5,7 +5,7 @@
 #include "actors/interface/broker_view.hpp"
 #include "actors/worker/any_thread/restorer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
-#include "actors/worker/instance/processor.hpp"
+#include "actors/worker/instance/step_driver.hpp"
 #include "runtime/metadata/image.hpp"
 
 #include <troupe/blocking.hpp>
@@ -225,7 +225,7 @@ result<void> write_atomically(admin_client& admin, atomic_write write) {
     return known;
   const auto& cluster = admin.access();
   const auto timeout = write.timeout;
-  auto options = worker::processor_producer_options();
+  auto options = worker::step_producer_options();
   options.delivery_timeout_ms = std::clamp<std::int64_t>(admin.options().timeout_ms, 1'000, 600'000);
   const auto producer = client::spawn_transactional_producer(
       cluster.system(), cluster, options, {write.transactional_id, std::chrono::milliseconds{timeout}.count()});

@@ -5,9 +5,10 @@
 #include "actors/worker/any_thread/restorer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/registry_link.hpp"
-#include "actors/worker/instance/processor.hpp"
+#include "actors/worker/instance/step_driver.hpp"
 #include "runtime/client/group/subscription.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/worker/instance/stream_machine.hpp"
 
 #include <troupe/group_consumer.hpp>
 
@@ -20,7 +21,7 @@ namespace {
 /// How long a consumer without a group, or with until_end, waits for the cluster and its topics.
 constexpr std::chrono::seconds topics_patience{10};
 
-worker::processor_settings processor_settings_of(const subscriber_settings& settings) {
+worker::handler_settings subscriber_handler_settings(const subscriber_settings& settings) {
   const auto& what = settings.what;
   actor_definition definition{.name = what.group.empty() ? "consumer" : what.group};
   definition.max_restarts = what.max_restarts;
@@ -30,25 +31,27 @@ worker::processor_settings processor_settings_of(const subscriber_settings& sett
   auto history = worker::make_history(definition, settings.status);
   worker::call_settings calls{definition, 0, settings.access.clock, false, what.commit == commit_policy::manual};
   calls.schemas = worker::schemas_for_handler(settings.schemas, what.handler_timeout_ms);
-  return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads},
-          {.keeps_batches = true, .is_job = true, .commits_manually = what.commit == commit_policy::manual}};
+  return {settings.type, std::move(calls), std::move(history), settings.access.own_threads};
 }
 
-class subscriber final : worker::processor_owner {
+class subscriber {
 public:
   static constexpr const char* name = "subscriber";
 
   subscriber(caf::event_based_actor* self, subscriber_settings settings)
       : self_(self), settings_(std::move(settings)), what_(settings_.what), children_(self, name), writer_(self),
-        processor_(self, children_, writer_, *this, processor_settings_of(settings_)) {
+        handler_(subscriber_handler_settings(settings_)),
+        machine_(step_settings_of(handler_),
+                 {.keeps_batches = true, .is_job = true, .commits_manually = what_.commit == commit_policy::manual}),
+        driver_(self, children_, writer_, handler_, machine_, [this] { advance(); }) {
     what_.fetching = worker::processor_consumer_options(std::move(what_.fetching));
     what_.fetching.assignments.clear();
   }
 
   caf::behavior start() {
     self_->set_down_handler([this](const caf::down_msg& down) { children_.on_down(down); });
-    auto outputs = client::spawn_producer(self_->system(), settings_.access, worker::processor_producer_options());
-    processor_.start(children_.adopt(supervision::tree::actor_client, outputs.value()));
+    auto outputs = client::spawn_producer(self_->system(), settings_.access, worker::step_producer_options());
+    driver_.start(children_.adopt(supervision::tree::actor_client, outputs.value()));
     if (what_.group.empty() || what_.until_end)
       await_topics();
     else
@@ -63,17 +66,22 @@ public:
           note_partition(input);
           if (!what_.group.empty() && owned_.contains(input))
             resume_at_.try_emplace(input, client::group_offset{batch.records.first_offset()});
-          processor_.on_batch(batch);
+          reader_ = batch.from;
+          machine_.add_batch(std::move(batch.records), batch.id);
+          advance();
         },
         [this](const client::partition_notice& notice) { on_notice(notice); },
         [this](const client::delivery_report& report) {
-          if (auto written = processor_.on_report(report); !written)
+          if (auto written = driver_.on_report(report); !written)
             close(written.error());
-          processor_.advance();
+          advance();
         },
-        [this](worker::handler_step& step) { processor_.on_step(step); },
+        [this](worker::handler_step& step) {
+          driver_.on_step(step);
+          advance();
+        },
         [this](const worker::handler_crashed& crash) { on_crash(crash); },
-        [this](worker::finish_work) { processor_.finish(); },
+        [this](worker::finish_work) { finish(false); },
     };
   }
 
@@ -83,6 +91,31 @@ private:
   template <class Handle>
   auto as_handler() const {
     return [self = self_->address()](caf::actor_system&) { return caf::actor_cast<Handle>(self); };
+  }
+
+  // --- effects ---
+
+  /// The one loop of effects. It runs after each event; one that an effect causes joins the running loop.
+  void advance() {
+    if (std::exchange(is_advancing_, true))
+      return;
+    while (auto next = driver_.next_effect())
+      carry_out(*next);
+    is_advancing_ = false;
+  }
+
+  void carry_out(const worker::step_effect& next) {
+    namespace effect = worker::effect;
+    if (const auto* batch = std::get_if<effect::release_batch>(&next))
+      self_->send(reader_, client::batch_done{batch->id});
+    else if (const auto* assignment = std::get_if<effect::confirm_assignment>(&next))
+      std::exchange(on_assigned_, {})(assignment->starts);
+    else if (const auto* due = std::get_if<effect::commit>(&next))
+      commit(due->offsets);
+    else if (std::holds_alternative<effect::record_crash>(next))
+      commit_crash(driver_.take_crash());
+    else if (std::holds_alternative<effect::end>(next))
+      on_end();
   }
 
   // --- starting ---
@@ -113,10 +146,10 @@ private:
     if (!what_.group.empty())
       return join();
     unfinished_ = owned_ = std::move(all);
-    processor_.assign(owned_, [this](const auto& starts) { read_all(starts); });
+    assign([this](const auto& starts) { read_all(starts); });
   }
 
-  void read_all(const worker::processor::start_offsets& starts) {
+  void read_all(const worker::start_offsets& starts) {
     auto options = what_.fetching;
     for (const auto& [input, first] : starts) // the first assignment of a partition counts
       options.assignments.push_back({input.topic, input.partition, client::start_point::at(first)});
@@ -147,14 +180,21 @@ private:
 
   // --- partitions ---
 
+  /// Drops the input of partitions that are not owned. Calls `done` once the handler knows, after a commit.
+  void assign(std::function<void(const worker::start_offsets&)> done = {}) {
+    on_assigned_ = std::move(done);
+    machine_.assign(owned_, on_assigned_ != nullptr);
+    advance();
+  }
+
   void on_assigned(const client::partitions_assigned& notice) {
     owned_ = notice.owned;
     unfinished_.insert(notice.added.begin(), notice.added.end());
     for (const auto& [input, position] : notice.committed) {
       resume_at_[input] = position;
-      processor_.crashes().load(input, position);
+      handler_.history->crashes.load(input, position);
     }
-    processor_.assign(owned_, [this, notice](const auto& starts) {
+    assign([this, notice](const auto& starts) {
       client::rebalance_done done{notice.id};
       for (const auto& [input, first] : starts)
         if (notice.added.contains(input))
@@ -169,7 +209,7 @@ private:
       owned_.erase(one);
       unfinished_.erase(one);
     }
-    processor_.assign(owned_, [this, notice](const auto&) {
+    assign([this, notice](const auto&) {
       client::rebalance_done done{notice.id};
       for (const auto& one : notice.partitions) {
         resume_at_.erase(one);
@@ -183,12 +223,13 @@ private:
   /// Without a group, a partition that is added to its topic arrives unannounced.
   void note_partition(const client::named_partition& input) {
     if (what_.group.empty() && owned_.insert(input).second)
-      processor_.assign(owned_);
+      assign();
   }
 
   void on_notice(const client::partition_notice& notice) {
-    if (auto taken = processor_.on_notice(notice); !taken)
+    if (auto taken = machine_.add_notice(notice, true); !taken)
       return close(taken.error());
+    advance();
     if (notice.what == client::partition_notice::kind::end_of_partition)
       unfinished_.erase({notice.topic, notice.partition});
     stop_if_at_end();
@@ -196,21 +237,21 @@ private:
 
   void stop_if_at_end() {
     if (what_.until_end && !owned_.empty() && unfinished_.empty())
-      processor_.finish(true);
+      finish(true);
   }
 
   // --- commits ---
 
-  void commit(const client::offset_map& offsets) override {
+  void commit(const client::offset_map& offsets) {
     for (const auto& [input, position] : offsets)
       if (owned_.contains(input) || handled_.contains(input))
         handled_[input] = resume_at_[input] = marked(input, position);
     commit_later();
-    processor_.committed();
+    machine_.committed();
   }
 
   client::group_offset marked(const client::named_partition& input, client::group_offset position) {
-    position.metadata = to_metadata(processor_.crashes().mark(input, position.next));
+    position.metadata = to_metadata(handler_.history->crashes.mark(input, position.next));
     return position;
   }
 
@@ -222,11 +263,14 @@ private:
   }
 
   void on_crash(const worker::handler_crashed& crash) {
-    if (crash.input && !what_.group.empty())
-      processor_.on_crash(crash);
+    if (!crash.input || what_.group.empty())
+      return;
+    handler_.trials->note_crash(crash.report);
+    driver_.on_crash(crash);
+    advance();
   }
 
-  void commit_crash(const worker::handler_crashed& crash) override {
+  void commit_crash(const worker::handler_crashed& crash) {
     is_closing_ = true;
     refresh_mark(*crash.input);
     self_->request(consumer_, caf::infinite, client::commit_offsets{handled_})
@@ -255,7 +299,12 @@ private:
 
   // --- ending ---
 
-  void on_processor_ended() override {
+  void finish(bool drain) {
+    machine_.finish(drain);
+    advance();
+  }
+
+  void on_end() {
     auto status = settings_.status->get();
     if (status.blocked_at)
       refresh_mark({status.blocked_at->topic, partition_id{status.blocked_at->partition}});
@@ -268,7 +317,8 @@ private:
       return;
     if (why != errc::none)
       settings_.on_error(why);
-    processor_.abandon();
+    machine_.abandon();
+    advance();
     if (!consumer_ || what_.group.empty())
       return self_->quit();
     self_->request(consumer_, caf::infinite, client::close_consumer{})
@@ -284,8 +334,12 @@ private:
   subscription& what_;
   supervision::supervisor children_;
   worker::output_writer writer_;
-  worker::processor processor_;
+  worker::handler_settings handler_;
+  worker::stream_machine machine_;
+  worker::step_driver driver_;
   caf::actor consumer_;
+  client::consumer_actor reader_; ///< the sender of the batches
+  std::function<void(const worker::start_offsets&)> on_assigned_;
   std::optional<error> missing_;
   client::partition_set owned_;
   client::partition_set unfinished_; ///< not yet read to their end
@@ -294,6 +348,7 @@ private:
   client::offset_map resume_at_; ///< where the next process would start
   bool is_committing_ = false;
   bool is_closing_ = false;
+  bool is_advancing_ = false;
 };
 
 } // namespace

@@ -375,7 +375,7 @@ private:
   /// False if the step yields instead, so that a slow prepare() holds up no commit, read or timer.
   bool await_prepared() override {
     auto is_known = [this](const std::string& row) { return may_be_repeat(state_, row); };
-    const auto* yields = step_.request.records_max == UINT64_MAX ? &state_.progress.should_yield : nullptr;
+    const auto* yields = !step_.request.records_max ? &state_.progress.should_yield : nullptr;
     step_.result.awaits_prepare = settings_.prepared && !settings_.prepared->await(current_record(), is_known, yields);
     if (step_.result.awaits_prepare) {
       state_.roll_back();

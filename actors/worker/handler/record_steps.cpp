@@ -75,7 +75,7 @@ void record_steps::handle_records() {
   step_.cursor->use_schemas(state_.settings.schemas);
   while ((step_.result.handled == 0 || !should_yield()) && find_record()) {
     const auto& input = step_.cursor->current();
-    if (step_.result.handled == step_.request.records_max || input.offset() >= step_.request.end_offset)
+    if (step_.result.handled == step_.request.records_max || is_reached(step_.request.end_offset, input.offset()))
       return;
     state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
     arrival_ = arrival_of(state_, input);
@@ -226,10 +226,10 @@ std::optional<event_instant> record_steps::readable_time(const message& input) {
 
 void record_steps::read_times() {
   step_.cursor->use_schemas(state_.settings.schemas);
-  for (; (step_.result.times_ms.empty() || !state_.progress.should_yield) && find_record(); step_.cursor->advance()) {
+  for (; (step_.result.times.empty() || !state_.progress.should_yield) && find_record(); step_.cursor->advance()) {
     const auto& input = step_.cursor->current();
     state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
-    step_.result.times_ms.push_back(to_ms(readable_time(input)).value_or(no_timestamp.value()));
+    step_.result.times.push_back(readable_time(input));
     state_.stores.accept();
     count_call();
   }
@@ -243,8 +243,8 @@ std::optional<event_instant> record_steps::next_time() {
     next = batch_cursor{(*step_.request.slices)[step_.slice + 1]};
   next.use_schemas(state_.settings.schemas);
   // A step with a limit may be looking for the record that crashes the process, so it calls time_of() for no other.
-  const auto is_safe = !next.is_at_end() && step_.request.records_max == UINT64_MAX
-                       && next.current().offset() < step_.request.end_offset;
+  const auto is_safe =
+      !next.is_at_end() && !step_.request.records_max && !is_reached(step_.request.end_offset, next.current().offset());
   if (!is_safe || arrival_of(state_, next.current()) != arrival::record)
     return std::nullopt;
   const auto time = readable_time(next.current());

@@ -18,7 +18,7 @@ constexpr std::int64_t wall_clock_check_ms = 60'000;
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
-          actor.dead_letter_topic.empty() ? 0 : actor.max_attempts,
+          actor.dead_letter_topic.empty() ? 0 : std::int64_t{actor.max_attempts},
           actor.restart_backoff_ms,
           actor.restart_backoff_max_ms,
           actor.is_queue(),
@@ -154,7 +154,7 @@ void handler_slot::start() {
                        .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
 }
 
-handler_slot::due_timers handler_slot::check_timers() {
+handler_slot::due_timers handler_slot::update_timers() {
   const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
   auto& time = state_->time();
   if (settings_.progress != nullptr)
@@ -203,7 +203,7 @@ void handler_slot::run(handler_step step) {
     input_ = step.cursor->input();
     state_->progress.record_offset = step.cursor->position().next.value();
   }
-  if (settings_.progress != nullptr && step.request.what == step_kind::start) // otherwise check_timers() has just run
+  if (settings_.progress != nullptr && step.request.what == step_kind::start) // otherwise update_timers() has just run
     settings_.progress->update(*state_);
   if (!std::exchange(is_watched_, true))
     watch(steps_ + state_->progress.calls, 0);
@@ -230,15 +230,15 @@ bool handler_slot::step_returned(handler_step& step) {
   step.result.has_replies = std::exchange(state_->has_new_replies, false);
   step.result.stored_timers = tables.pending_count();
   step.result.late_records = std::exchange(state_->late_records, 0);
-  step.result.watermark_ms = to_ms(tables.watermark());
+  step.result.watermark = tables.watermark();
   step.result.warning = std::exchange(state_->warning, {});
   shown_waiting_keys_ = waiting_keys();
   step.result.waiting_keys = shown_waiting_keys_;
   if (const auto oldest = tables.waiting().oldest()) {
-    step.result.waiting_since_ms = oldest->first.value();
+    step.result.waiting_since = oldest->first;
     step.result.waiting_timer = oldest->second;
   }
-  step.result.last_timer_ms = state_->timers.last_due_ms();
+  step.result.last_timer = to_instant<steady_instant>(state_->timers.last_due_ms());
   return true;
 }
 

@@ -48,8 +48,9 @@ public:
     bool is_due_if_idle = false; ///< if there is no input to wait for
     bool holds_records = false;
   };
-  /// Only while it is not busy. If a timer is due later, events::wake follows then.
-  due_timers check_timers();
+  /// Only while it is not busy. Hands the progress to the watermark and the timers first. If a timer is due later,
+  /// events::wake follows then.
+  due_timers update_timers();
   void run(handler_step step);
   void prepare(effect::prepare records) { prepared_->add(std::move(records)); }
   /// Call it for each handler_step that arrives, to complete its results. False if its handler was replaced.

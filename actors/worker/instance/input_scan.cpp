@@ -115,7 +115,7 @@ private:
     for (const auto& lane : divided.lanes()) {
       const input_order::lane_key key{input, partition.settings.is_repartition ? lane.id : 0};
       for (std::size_t index = 0; index < lane.size() && !divided.is_forwarding(lane); ++index)
-        settings_.order->add(key, offset{lane[index].offset}, wall_instant{lane[index].time_ms});
+        settings_.order->add(key, offset{lane[index].offset}, wall_instant{lane[index].time.value()});
     }
     move_to(input, records.next_offset());
   }

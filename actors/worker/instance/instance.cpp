@@ -1,5 +1,6 @@
 #include "actors/worker/instance/instance.hpp"
 
+#include "actors/client/producer_actor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
@@ -9,9 +10,11 @@
 #include "actors/worker/instance/repartition_purger.hpp"
 #include "actors/worker/instance/rescale_gate.hpp"
 #include "actors/worker/instance/state_checks.hpp"
+#include "actors/worker/instance/step_driver.hpp"
 #include "actors/worker/instance/task_runner.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/instance/instance_offsets.hpp"
+#include "runtime/worker/instance/stream_machine.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/invariants.hpp"
 
@@ -29,7 +32,7 @@ constexpr std::chrono::milliseconds commit_retry_time{20};
 /// An idle instance notes this often that its local state is complete.
 constexpr std::chrono::minutes local_state_interval{1};
 
-class actor_instance final : processor_owner {
+class actor_instance {
 public:
   static constexpr const char* name = "actor_instance";
 
@@ -37,9 +40,7 @@ public:
       : self_(self), settings_(std::move(settings)),
         actor_(*settings_.actor), changelog_{metadata::changelog_topic(actor_.definition.name),
                                              partition_id{settings_.number}},
-        children_(self, name), writer_(self),
-        processor_(self, children_, writer_, *this,
-                   instance_processor_settings(settings_, progress_, marks_, intake_)) {}
+        children_(self, name), writer_(self) {}
 
   caf::behavior start() {
     children_.log_to(actor_.log);
@@ -57,8 +58,8 @@ public:
         [this](const client::delivery_report& report) { on_report(report); },
         [this](handler_step& step) { on_step(step); },
         [this](const task_end& end) { tasks_.ended(end); },
-        [this](turn_wanted) { processor_.advance(); },
-        [this](const handler_crashed& crash) { processor_.on_crash(crash); },
+        [this](turn_wanted) { advance(); },
+        [this](const handler_crashed& crash) { on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](state_read& asked) { on_read(std::move(asked.read)); },
         [this](const survey_ptr& survey) { progress_.add(*survey); },
@@ -78,11 +79,57 @@ private:
         .then([then](Response& response) { then(response); }, [](const caf::error&) {});
   }
 
+  /// Only before the handler starts, during a commit and in serve_reads().
+  call_state& state() { return driver_.state(); }
+
   /// Terminates the instance if `what` is an error.
   bool failed(std::string_view action, const error& what) {
     if (what != errc::none)
       quit("cannot " + std::string{action} + ": " + what.message());
     return what != errc::none;
+  }
+
+  // --- effects ---
+
+  /// The one loop of effects. It runs after each event; one that an effect causes joins the running loop.
+  void advance() {
+    if (std::exchange(is_advancing_, true))
+      return;
+    while (auto next = driver_.next_effect())
+      carry_out(*next);
+    is_advancing_ = false;
+  }
+
+  void carry_out(const step_effect& next) {
+    if (const auto* batch = std::get_if<effect::release_batch>(&next))
+      self_->send(input_reader_, client::batch_done{batch->id});
+    else if (const auto* flow = std::get_if<effect::regulate_input>(&next))
+      regulate(*flow);
+    else if (std::holds_alternative<effect::release_outputs>(next))
+      write_outputs_and_changes();
+    else if (const auto* due = std::get_if<effect::commit>(&next))
+      commit(due->offsets);
+    else if (std::holds_alternative<effect::serve_reads>(next))
+      serve_reads();
+    else if (std::holds_alternative<effect::record_crash>(next))
+      commit_crash(driver_.take_crash());
+    else if (std::holds_alternative<effect::end>(next))
+      quit(settings_.history->status->get().last_error);
+  }
+
+  void regulate(const effect::regulate_input& flow) {
+    const auto& [topic, partition] = flow.input;
+    if (flow.next)
+      self_->send(input_reader_, client::seek_partition{topic, partition, client::start_point::at(*flow.next)});
+    if (flow.is_paused)
+      self_->send(input_reader_, client::pause_partition{topic, partition});
+    else
+      self_->send(input_reader_, client::resume_partition{topic, partition});
+    if (flow.needs_confirmation) // the response follows all batches that the reader has sent before the pause
+      ask<client::partition_position>(input_reader_, client::get_position{}, [this, input = flow.input](const auto&) {
+        machine_.confirm_pause(input);
+        advance();
+      });
   }
 
   // --- starting ---
@@ -91,7 +138,7 @@ private:
     if (!actor_.has_changelog() && !actor_.is_exactly_once())
       return fetch_commit();
     auto producer = client::spawn_transactional_producer(
-        self_->system(), *actor_.cluster, processor_producer_options(),
+        self_->system(), *actor_.cluster, step_producer_options(),
         {actor_.definition.name + "-" + std::to_string(settings_.number), transaction_timeout_of(actor_)});
     if (!producer)
       return quit(producer.error().message());
@@ -122,12 +169,12 @@ private:
     auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
     for (const auto& [input, position] : commit) {
       const auto mark = parse_input_mark(position.metadata);
-      processor_.note_reset(mark.reset);
+      state().reset_at_ms = std::max(state().reset_at_ms, mark.reset);
       // The handler gets only the marks that a record ahead needs.
       if (mark.answered > position.next.value() || !mark.former_names.empty() || former_homes_of(mark.cuts))
         marks_->emplace(input, mark);
       if (is_first)
-        processor_.crashes().load(input, position);
+        settings_.history->crashes.load(input, position);
     }
     if (!actor_.has_changelog())
       return start_processing();
@@ -182,7 +229,7 @@ private:
       return 0;
     }
     readers_.push_back(consumer->address());
-    processor_.read_from(*consumer); // that of the inputs is the last
+    input_reader_ = *consumer; // that of the inputs is the last
     return children_.add(supervision::tree::actor_client, {}, supervision::untyped(*consumer));
   }
 
@@ -202,24 +249,25 @@ private:
   void on_restored() {
     children_.remove(std::exchange(restore_reader_, 0));
     copy_ = restorer_.take();
-    copy_->hand_over(processor_.stores());
+    copy_->hand_over(state().stores);
     changelog_end_ = std::max(changelog_end_, copy_->next()); // a reset of the offsets removes the mark
     show_state_lost(false);
-    if (auto version = state_version(processor_.stores(), actor_.version()); !version)
+    if (auto version = state_version(state().stores, actor_.version()); !version)
       return fail_for_good(version.error());
-    if (auto divided = check_stored_homes(settings_, processor_.stores()); !divided)
+    if (auto divided = check_stored_homes(settings_, state().stores); !divided)
       return quit(divided.error().detail);
     const auto has_inputs = !actor_.definition.inputs.empty();
-    const auto lacks_offsets = has_inputs && !has_commit_ && processor_.stores().size_bytes() > 0;
+    const auto lacks_offsets = has_inputs && !has_commit_ && state().stores.size_bytes() > 0;
     if (lacks_offsets && !actor_.node) // only the offsets of a job expire
-      return check_input_is_new(self_, settings_, changed_ms_.value_or(actor_.wall_ms()), [this](const auto& checked) {
-        if (checked)
-          start_with_state();
-        else if (checked.error() == errc::not_found)
-          fail_for_good(checked.error());
-        else
-          quit(checked.error().detail);
-      });
+      return check_input_is_new(self_, settings_, to_ms(changed_).value_or(actor_.wall_ms()),
+                                [this](const auto& checked) {
+                                  if (checked)
+                                    start_with_state();
+                                  else if (checked.error() == errc::not_found)
+                                    fail_for_good(checked.error());
+                                  else
+                                    quit(checked.error().detail);
+                                });
     if (lacks_offsets || (has_inputs && is_state_ahead_)) {
       auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
                                           : "it has state but no committed offsets"}
@@ -235,8 +283,8 @@ private:
       keep_local_state_current();
     const auto& seed = actor_.cluster->seed;
     const auto run = (static_cast<std::uint64_t>(actor_.wall_ms()) << 20) + self_->id();
-    processor_.state().call_ids = random_source{seed ? *seed ^ random_source{run}.next() : system_seed()};
-    tasks_.restore(processor_.stores());
+    state().call_ids = random_source{seed ? *seed ^ random_source{run}.next() : system_seed()};
+    tasks_.restore(state().stores);
     start_processing();
   }
 
@@ -248,14 +296,21 @@ private:
     if (step.result.needs_newer_node && settings_.step_aside)
       settings_.step_aside("only other nodes know the type of a message");
     offsets_.note_step(step);
-    processor_.on_step(step);
+    driver_.on_step(step);
+    advance();
     tasks_.start();
+  }
+
+  void on_crash(const handler_crashed& crash) {
+    actor_.trials->note_crash(crash.report);
+    driver_.on_crash(crash);
+    advance();
   }
 
   void keep_local_state_current() {
     supervision::run_after(self_, local_state_interval, [this] {
       must_persist_ = true;
-      processor_.request_read();
+      request_read();
       keep_local_state_current();
     });
   }
@@ -276,9 +331,10 @@ private:
 
   void on_batch(client::handed_batch& batch) {
     if (!is_changelog(batch.records.topic())) {
-      if (!is_frozen_)
-        processor_.on_batch(batch);
-      return;
+      if (is_frozen_)
+        return;
+      machine_.add_batch(std::move(batch.records), batch.id);
+      return advance();
     }
     if (restore_reader_ == 0)
       return;
@@ -286,7 +342,7 @@ private:
       return fail_in_state(applied.error());
     if (!has_commit_)
       for (const auto& one : batch.records)
-        changed_ms_ = one.timestamp.value();
+        changed_ = wall_instant{one.timestamp.value()};
     is_state_ahead_ |= actor_.is_exactly_once() && changelog_end_ > offset{0}
                        && batch.records.next_offset() > changelog_end_
                        && std::any_of(batch.records.begin(), batch.records.end(),
@@ -316,24 +372,26 @@ private:
     const client::named_partition input{notice.topic, notice.partition};
     if ((notice.what == truncated || notice.what == reset) && notice.next < notice.from)
       offsets_.note_truncation(input, notice.next);
-    if (auto taken = processor_.on_notice(notice, offsets_.is_unread(input)); !taken)
-      quit(taken.error().detail);
+    if (auto taken = machine_.add_notice(notice, offsets_.is_unread(input)); !taken)
+      return quit(taken.error().detail);
+    advance();
   }
 
   void start_processing() {
-    progress_.start(offsets_.positions(), processor_.state());
-    processor_.hold_for_commit(transactions_);
+    progress_.start(offsets_.positions(), state());
+    driver_.hold_for_commit(transactions_);
     if (actor_.forwards) // once, whatever the guarantee
-      processor_.divert(actor_.definition.inputs.back(), transactions_);
+      driver_.divert(actor_.definition.inputs.back(), transactions_);
     if (actor_.is_exactly_once())
-      processor_.start(transactions_);
-    else if (auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, processor_producer_options()))
-      processor_.start(children_.adopt(supervision::tree::actor_client, *outputs));
+      driver_.start(transactions_);
+    else if (auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, step_producer_options()))
+      driver_.start(children_.adopt(supervision::tree::actor_client, *outputs));
     else
       return quit(outputs.error().message());
     if (actor_.definition.inputs.empty())
       return;
-    processor_.assign(settings_.partitions);
+    machine_.assign(settings_.partitions, false);
+    advance();
     std::vector<client::assignment> inputs;
     for (const auto& [input, position] : offsets_.positions())
       inputs.push_back({input.topic, input.partition, client::start_point::at(position.next, position.last_epoch)});
@@ -342,10 +400,17 @@ private:
 
   // --- committing ---
 
-  void prepare_commit() override { write_changes(); }
+  /// The store changes are written beside the held outputs, so that they share their syncs.
+  void write_outputs_and_changes() {
+    const auto producer = caf::actor_cast<caf::actor>(transactions_);
+    caf::anon_send(producer, client::begin_write_group{});
+    driver_.release_outputs();
+    write_changes();
+    caf::anon_send(producer, client::end_write_group{});
+  }
 
-  void commit(const client::offset_map& offsets) override {
-    offsets_.move_to(offsets, progress_.marks(processor_.state()), intake_.get());
+  void commit(const client::offset_map& offsets) {
+    offsets_.move_to(offsets, progress_.marks(state()), intake_.get());
     write_changes();
     awaits_changelog_ = !writer_.is_idle(); // the offsets' metadata has the end of the changelog
     if (!awaits_changelog_)
@@ -354,7 +419,7 @@ private:
 
   void write_changes() {
     std::vector<client::new_record> changes;
-    processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
+    state().stores.take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
       const auto table = key.substr(0, key.find(state_name_separator));
       if (is_table_of_calls(table))
@@ -368,18 +433,18 @@ private:
   }
 
   void on_report(const client::delivery_report& report) {
-    if (auto written = processor_.on_report(report); !written)
+    if (auto written = driver_.on_report(report); !written)
       quit(written.error().detail);
     else if (writer_.is_idle() && std::exchange(awaits_changelog_, false))
       commit_offsets();
     else
-      processor_.advance();
+      advance();
   }
 
   client::offset_map marked_offsets() {
     auto all = offsets_.positions();
     for (auto& [input, position] : all) {
-      auto mark = offsets_.mark(input, processor_.crashes());
+      auto mark = offsets_.mark(input, settings_.history->crashes);
       mark.cuts = rescale_.cuts_of(input);
       if (is_changelog(input.topic)) {
         position.next = changelog_end_;
@@ -395,7 +460,7 @@ private:
   }
 
   /// No commit is in flight, so the offsets are the committed ones.
-  void commit_crash(const handler_crashed& crash) override {
+  void commit_crash(const handler_crashed& crash) {
     ask<client::offsets_committed>(settings_.member, client::commit_offsets{marked_offsets()},
                                    [report = crash.report](const auto&) {});
   }
@@ -404,8 +469,10 @@ private:
     if (!transactions_)
       return ask<client::offsets_committed>(settings_.member, client::commit_offsets{marked_offsets()},
                                             [this](const auto& outcome) {
-                                              if (!failed("commit", outcome.what))
-                                                processor_.committed();
+                                              if (failed("commit", outcome.what))
+                                                return;
+                                              machine_.committed();
+                                              advance();
                                             });
     client::commit_transaction request{
         .offsets = marked_offsets(), .group = settings_.identity, .keep_open_on_rebalance = true};
@@ -426,7 +493,8 @@ private:
     must_persist_ = true;
     tasks_.committed(); // first, so that a read sees the new calls
     serve_reads();
-    processor_.committed();
+    machine_.committed();
+    advance();
   }
 
   // --- reads ---
@@ -436,13 +504,18 @@ private:
       return read->answer(refuse_read(wire::error_code::invalid_request,
                                       "its type is stateless, so it has no stores and keeps no replies"));
     reads_.add(std::move(read));
-    processor_.request_read();
+    request_read();
   }
 
-  void serve_reads() override {
+  void request_read() {
+    machine_.request_read(driver_.now());
+    advance();
+  }
+
+  void serve_reads() {
     if (copy_ && std::exchange(must_persist_, false))
-      copy_->committed(processor_.stores(), changelog_end_, actor_.wall_ms());
-    reads_.serve(processor_.state(), progress_);
+      copy_->committed(state().stores, changelog_end_, actor_.wall_ms());
+    reads_.serve(state(), progress_);
     check_local_state();
   }
 
@@ -459,21 +532,21 @@ private:
 
   void finish() {
     tasks_.finish();
-    processor_.finish();
+    machine_.finish(false);
+    advance();
   }
-
-  void on_processor_ended() override { quit(settings_.history->status->get().last_error); }
 
   /// The parent learns from the status whether this is a failure, and whose.
   void quit(const std::string& why) {
     settings_.history->exit_reason = why;
     tasks_.stop();
-    processor_.abandon();
+    machine_.abandon();
+    advance();
     children_.remove(transactions_id_); // an open transaction would hold up read_committed consumers
     self_->quit(caf::make_error(caf::sec::runtime_error, why));
   }
 
-  /// CAF then terminates the instance. Unlike quit(), this does not run the processor again on a state that is wrong.
+  /// CAF then terminates the instance. Unlike quit(), this does not run the machine again on a state that is wrong.
   caf::error on_exception(std::exception_ptr& thrown) {
     try {
       std::rethrow_exception(thrown);
@@ -498,18 +571,18 @@ private:
   output_writer writer_;
   std::shared_ptr<input_marks> marks_ = std::make_shared<input_marks>(); ///< constant once the handler runs
   std::shared_ptr<intake> intake_ = make_intake(settings_);
-  progress_tracker progress_{self_,
-                             settings_,
-                             intake_.get(),
-                             {[this]() -> const client::offset_map& { return processor_.positions(); },
-                              [this] { processor_.advance(); }, [this] { processor_.publish(); }}};
-  processor processor_;
+  stream_machine machine_{step_settings_of(handler_settings_of(settings_)), {.is_job = !actor_.node, .lanes = intake_}};
+  progress_tracker progress_{
+      self_, settings_, intake_.get(), {machine_.positions(), [this] { advance(); }, [this] { machine_.publish(); }}};
+  step_driver driver_{self_,    children_,
+                      writer_,  stream_handler_settings(settings_, progress_, marks_),
+                      machine_, [this] { advance(); }};
   instance_reads reads_{self_, *actor_.cluster, settings_.identity};
-  task_runner tasks_{self_, settings_, processor_.state(), [this] { processor_.advance(); }};
+  task_runner tasks_{self_, settings_, state(), [this] { advance(); }};
   rescale_gate rescale_{self_, settings_, intake_.get(), [this](std::optional<std::int32_t> stage) {
                           progress_.enter_rescale_stage(stage);
-                          processor_.publish();
-                          processor_.advance();
+                          machine_.publish();
+                          advance();
                         }};
   repartition_purger purger_{self_, *actor_.cluster};
   repartition_purger replay_purger_{self_, *actor_.cluster};
@@ -519,15 +592,17 @@ private:
   supervision::child_id restore_reader_ = 0;
   std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
   std::vector<caf::actor_addr> readers_;
+  client::consumer_actor input_reader_;
   instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
   offset changelog_end_{0};
-  std::optional<std::int64_t> changed_ms_; ///< of the last restored record, if there is no commit
+  std::optional<wall_instant> changed_; ///< of the last restored record, if there is no commit
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
   bool is_frozen_ = false;
+  bool is_advancing_ = false;
 };
 
 } // namespace

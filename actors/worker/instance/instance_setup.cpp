@@ -2,7 +2,6 @@
 
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/input_progress.hpp"
-#include "runtime/worker/intake/intake.hpp"
 
 namespace troupe::worker {
 
@@ -64,15 +63,13 @@ std::shared_ptr<intake> make_intake(const instance_settings& instance) {
   return is_needed && !settings.partitions.empty() ? std::make_shared<intake>(settings) : nullptr;
 }
 
-processor_settings instance_processor_settings(const instance_settings& instance, progress_tracker& progress,
-                                               std::shared_ptr<const input_marks> marks,
-                                               std::shared_ptr<intake> lanes) {
-  processor_settings settings{.handler = handler_settings_of(instance),
-                              .stream = {.is_job = !instance.actor->node, .lanes = std::move(lanes)}};
-  settings.handler.calls.marks = std::move(marks);
+handler_settings stream_handler_settings(const instance_settings& instance, progress_tracker& progress,
+                                         std::shared_ptr<const input_marks> marks) {
+  auto settings = handler_settings_of(instance);
+  settings.calls.marks = std::move(marks);
   if (instance.image
       && (instance.actor->has_changelog() || !instance.tables.empty() || instance.actor->definition.wait_for_upstream))
-    settings.handler.progress = &progress;
+    settings.progress = &progress;
   return settings;
 }
 

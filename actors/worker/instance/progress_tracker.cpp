@@ -193,7 +193,7 @@ void progress_tracker::start_scan(instance_time& time) {
       position.metadata = to_metadata({.lanes = partition.lanes_ahead_of(position.next)});
     } else {
       settings.input = input;
-      position.next = (owner_.positions().contains(input) ? owner_.positions() : first_positions_).at(input).next;
+      position.next = (owner_.positions.contains(input) ? owner_.positions : first_positions_).at(input).next;
     }
   }
   spawn_input_scan(self_->system(), std::move(scan));
@@ -216,7 +216,7 @@ void progress_tracker::update(call_state& state) {
     auto& time = state.time();
     is_shared_ = time.event_time.is_shared();
     exchanges_records_ = is_shared_ || instance_.actor->repartitions();
-    core_.move_to(owner_.positions());
+    core_.move_to(owner_.positions);
     // The first record that another instance forwards must not find the watermark ahead of it.
     if (lanes_ != nullptr && (state.takes_windows || time.tables.watermark()))
       lanes_->await_peers(peer_wait::always);
@@ -419,9 +419,9 @@ void progress_tracker::add(const input_survey& survey) {
   }
   if (!surroundings_.has_upstream)
     core_.forget_upstream();
-  core_.move_to(owner_.positions());
+  core_.move_to(owner_.positions);
   if (auto ended = core_.add(start, survey, own_progress_in(survey), *surveyed_)) {
-    lanes_->add_barrier(std::move(*ended), core_.ends(), surveyed_->value());
+    lanes_->add_barrier(std::move(*ended), core_.ends(), *surveyed_);
     intake_moved_ = *surveyed_;
   }
   for (const auto& text : core_.take_warnings())

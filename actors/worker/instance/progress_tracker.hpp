@@ -16,7 +16,7 @@ class progress_tracker {
 public:
   struct owner {
     /// Of the inputs that have moved since start().
-    std::function<const client::offset_map&()> positions;
+    const client::offset_map& positions;
     /// update() or the intake may have a new result.
     std::function<void()> wake;
     /// marks() has news for other instances or actors.

@@ -2,7 +2,7 @@
 
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
-#include "actors/worker/instance/processor.hpp"
+#include "actors/worker/instance/step_driver.hpp"
 #include "runtime/worker/instance/queue_machine.hpp"
 
 #include <troupe/share_consumer.hpp>
@@ -40,8 +40,7 @@ public:
       : self_(self), settings_(std::move(settings)), actor_(*settings_.actor), history_(*settings_.history),
         children_(self, name), writer_(self),
         machine_(step_settings_of(handler_settings_of(settings_)), queue_settings_of(actor_)),
-        driver_(self, children_, writer_, handler_settings_of(settings_), machine_,
-                [this](step_effect& next) { carry_out(next); }) {}
+        driver_(self, children_, writer_, handler_settings_of(settings_), machine_, [this] { advance(); }) {}
 
   caf::behavior start() {
     history_.status->set_state(instance_state::starting);
@@ -51,13 +50,13 @@ public:
     auto consumer =
         client::spawn_share_consumer(self_->system(), *actor_.cluster, share_options_of(actor_, settings_.number),
                                      caf::actor_cast<client::share_worker>(self_));
-    auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, processor_producer_options());
+    auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, step_producer_options());
     consumer_ = children_.adopt(supervision::tree::actor_client, consumer.value());
     driver_.start(children_.adopt(supervision::tree::actor_client, outputs.value()));
     return {
         [this](client::records_acquired& acquired) {
-          machine_.acquired(std::move(acquired.records), driver_.now_ms());
-          driver_.advance();
+          machine_.acquired(std::move(acquired.records), driver_.now());
+          advance();
         },
         [this](const client::acknowledgement_failed& notice) {
           auto text = "records may be delivered again: " + notice.why.message();
@@ -71,13 +70,16 @@ public:
         },
         [this](const client::delivery_report& report) {
           writer_.on_report(report);
-          driver_.advance();
+          advance();
         },
-        [this](handler_step& step) { driver_.on_step(step); },
+        [this](handler_step& step) {
+          driver_.on_step(step);
+          advance();
+        },
         [this](const handler_crashed& crash) { on_crash(crash); },
         [this](client::share_consumer_drained) {
           machine_.drained();
-          driver_.advance();
+          advance();
         },
         [this](client::share_consumer_closed) { quit(); },
         [](const identity_changed&) {}, // acknowledgements carry no generation
@@ -88,7 +90,16 @@ public:
 private:
   void finish() {
     machine_.finish(true);
-    driver_.advance();
+    advance();
+  }
+
+  /// The one loop of effects. It runs after each event; one that an effect causes joins the running loop.
+  void advance() {
+    if (std::exchange(is_advancing_, true))
+      return;
+    while (auto next = driver_.next_effect())
+      carry_out(*next);
+    is_advancing_ = false;
   }
 
   void carry_out(step_effect& next) {
@@ -117,13 +128,14 @@ private:
                               {crash.input->topic, crash.input->partition.value(), crash.record_offset}};
     actor_.trials->note_crash(crash.report, std::move(record));
     driver_.on_crash(crash);
+    advance();
   }
 
   void close_after_crash(const crash_report& report) {
     auto delay = actor_.node ? crash_announcement_time : std::chrono::milliseconds{0};
     supervision::run_after(self_, delay, [this, report] {
       acknowledge({machine_.take_acknowledgements()});
-      driver_.advance();
+      advance();
       self_->demonitor(consumer_.address()); // or a restarted instance would use up another delivery
       self_->request(consumer_, caf::infinite, client::close_share_consumer{})
           .then([report](client::share_consumer_closed) {}, [](const caf::error&) {});
@@ -155,6 +167,7 @@ private:
   step_driver driver_;
   client::share_consumer_actor consumer_;
   error error_;
+  bool is_advancing_ = false;
 };
 
 } // namespace

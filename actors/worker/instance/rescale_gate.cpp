@@ -39,7 +39,8 @@ void rescale_gate::begin_stage() {
       continue;
     const auto cuts = cuts_of(input);
     auto& divided = lanes_->partition(input);
-    divided.set_limit(offset{cuts.empty() ? INT64_MAX : cuts.begin()->second}, stage == forwarded_stage);
+    divided.set_limit(cuts.empty() ? std::nullopt : std::optional{offset{cuts.begin()->second}},
+                      stage == forwarded_stage);
     if (const auto homes = former_homes_of(cuts); homes && instance_.actor->has_lanes()) {
       divided.lanes().back().id = forwarding_lane_of(*instance_.actor, *homes);
       divided.lanes().front().id = divided.lanes().back().id - 1;

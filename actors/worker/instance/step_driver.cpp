@@ -1,7 +1,5 @@
 #include "actors/worker/instance/step_driver.hpp"
 
-#include "actors/client/producer_actor.hpp"
-
 #include <spdlog/spdlog.h>
 
 namespace troupe::worker {
@@ -25,17 +23,19 @@ step_settings step_settings_of(const handler_settings& handler) {
           .commits_when_idle = !definition.is_queue() && !definition.has_commit_interval()};
 }
 
+client::producer_options step_producer_options() {
+  return output_writer::suitable({.max_request_size_bytes = call_output_max_bytes}); // the topic's own limit applies
+}
+
 step_driver::step_driver(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,
-                         const handler_settings& settings, step_machine& machine,
-                         std::function<void(step_effect&)> carry_out)
-    : writer_(writer), machine_(machine), carry_out_(std::move(carry_out)),
-      handler_(self, children, settings,
-               {[this] { advance(); },
-                [this](const handler_failure& failure) {
-                  machine_.lost(failure, now_ms());
-                  advance();
-                }}),
-      timer_(self, [this] { advance(); }) {}
+                         const handler_settings& settings, step_machine& machine, const std::function<void()>& wake)
+    : writer_(writer), machine_(machine), handler_(self, children, settings,
+                                                   {wake,
+                                                    [this, wake](const handler_failure& failure) {
+                                                      machine_.lost(failure, now());
+                                                      wake();
+                                                    }}),
+      timer_(self, wake) {}
 
 void step_driver::start(client::producer_actor outputs) {
   outputs_ = std::move(outputs);
@@ -43,33 +43,36 @@ void step_driver::start(client::producer_actor outputs) {
   handler_.start();
 }
 
-void step_driver::advance() {
-  if (std::exchange(is_advancing_, true))
-    return;
-  for (auto effects = machine_.advance(observe()); !effects.empty(); effects = machine_.advance(observe()))
-    for (auto& next : effects)
-      apply(next);
-  is_advancing_ = false;
-  timer_.set(machine_.take_deadline_ms());
+std::optional<step_effect> step_driver::next_effect() {
+  while (next_effect_ < effects_.size() || decide())
+    if (auto& next = effects_[next_effect_++]; !apply(next))
+      return std::move(next);
+  timer_.set(to_ms(machine_.take_deadline()));
   if (machine_.current_phase() == step_machine::phase::running)
     handler_.poll_progress();
+  return std::nullopt;
 }
 
-step_surroundings step_driver::observe() {
-  step_surroundings seen{now_ms(), handler_.is_running(), writer_.is_idle(), writer_.is_backed_up()};
-  seen.has_held_outputs = !held_.empty();
+bool step_driver::decide() {
+  step_surroundings seen{.now = now(),
+                         .has_handler = handler_.is_running(),
+                         .is_writer_idle = writer_.is_idle(),
+                         .is_writer_backed_up = writer_.is_backed_up(),
+                         .has_held_outputs = !held_.empty()};
   if (machine_.is_handler_idle() && handler_.is_running()) {
-    const auto timers = handler_.check_timers();
+    const auto timers = handler_.update_timers();
     seen.has_due_timer = timers.is_due;
     seen.has_idle_timer = timers.is_due_if_idle;
     seen.holds_records = timers.holds_records;
-    seen.next_timer_ms = state().timers.next_due_ms();
+    seen.next_timer = to_instant<steady_instant>(state().timers.next_due_ms());
     seen.store_bytes = state().stores.size_bytes();
   }
-  return seen;
+  effects_ = machine_.advance(seen);
+  next_effect_ = 0;
+  return !effects_.empty();
 }
 
-void step_driver::apply(step_effect& next) {
+bool step_driver::apply(step_effect& next) {
   if (auto* run = std::get_if<effect::run_step>(&next))
     handler_.run(std::move(run->step));
   else if (auto* ahead = std::get_if<effect::prepare>(&next))
@@ -78,14 +81,13 @@ void step_driver::apply(step_effect& next) {
     handler_.interrupt();
   else if (const auto* write = std::get_if<effect::write_outputs>(&next))
     write_outputs(write->source);
-  else if (std::holds_alternative<effect::release_outputs>(next))
-    begin_commit(next);
   else if (const auto* drop = std::get_if<effect::drop_handler>(&next))
     handler_.drop(*drop);
   else if (const auto* warning = std::get_if<effect::warn>(&next))
     spdlog::warn("{}", warning->text);
   else
-    carry_out_(next);
+    return false;
+  return true;
 }
 
 void step_driver::write_outputs(const output_source& source) {
@@ -103,13 +105,10 @@ void step_driver::write_outputs(const output_source& source) {
                               is_fault_of_record(delivery), delivery.is_collateral});
     };
     const auto& to = topic == diverted_.first ? diverted_.second : outputs_;
-    auto write = [this, to, name = topic, records = std::move(sent.records), report = std::move(report)]() mutable {
-      writer_.write(to, name, std::move(records), std::move(report));
-    };
     if (to == transactions_)
-      held_.emplace_back(std::move(write));
+      held_.push_back({topic, std::move(sent.records), std::move(report)});
     else
-      write();
+      writer_.write(to, topic, std::move(sent.records), std::move(report));
   }
   if (held_.empty() || held_bytes_ > held_outputs_max_bytes)
     release_outputs();
@@ -117,24 +116,18 @@ void step_driver::write_outputs(const output_source& source) {
 
 void step_driver::release_outputs() {
   held_bytes_ = 0;
-  for (const auto& write : std::exchange(held_, {}))
-    write();
-}
-
-/// The owner writes its own records beside the outputs, so that they share their syncs.
-void step_driver::begin_commit(step_effect& release) {
-  const auto producer = caf::actor_cast<caf::actor>(transactions_);
-  caf::anon_send(producer, client::begin_write_group{});
-  release_outputs();
-  carry_out_(release);
-  caf::anon_send(producer, client::end_write_group{});
+  for (auto& write : std::exchange(held_, {}))
+    writer_.write(transactions_, write.topic, std::move(write.records), write.report);
 }
 
 void step_driver::on_step(handler_step& step) {
-  if (!handler_.step_returned(step))
-    return;
-  machine_.returned(std::move(step), now_ms());
-  advance();
+  if (handler_.step_returned(step))
+    machine_.returned(std::move(step), now());
+}
+
+result<void> step_driver::on_report(const client::delivery_report& report) {
+  auto written = writer_.on_report(report);
+  return machine_.has_rejection() ? result<void>{} : written; // everything since the last commit is repeated anyway
 }
 
 void step_driver::on_crash(const handler_crashed& crash) {
@@ -142,7 +135,6 @@ void step_driver::on_crash(const handler_crashed& crash) {
     return;
   crash_ = crash;
   machine_.crashed({crash.input, crash.record_offset, crash.report->signal, crash.timer});
-  advance();
 }
 
 } // namespace troupe::worker

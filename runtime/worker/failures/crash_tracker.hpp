@@ -41,10 +41,10 @@ struct crash_verdict {
   };
 
   kind what = kind::run;
-  std::string why{};                      ///< unless it may simply run
-  bool is_alone = false;                  ///< commit try_alone() first
-  std::uint64_t records_max = UINT64_MAX; ///< if it is less, commit after them
-  std::int64_t end_offset = INT64_MAX;    ///< of the first record that needs a verdict of its own
+  std::string why{};                          ///< unless it may simply run
+  bool is_alone = false;                      ///< commit try_alone() first
+  std::optional<std::uint64_t> records_max{}; ///< commit after so many
+  std::optional<std::int64_t> end_offset{};   ///< of the first record that needs a verdict of its own
 };
 
 class crash_tracker {

@@ -8,6 +8,7 @@
 
 #include "runtime/worker/failures/failure_tracker.hpp"
 #include "runtime/worker/intake/batch_cursor.hpp"
+#include "runtime/worker/time/clocks.hpp"
 
 namespace troupe::worker {
 
@@ -43,8 +44,8 @@ struct step_request {
 
   // For a step that has a cursor.
   failed_records dead_letters{}; ///< without a dead-letter topic they are dropped
-  std::uint64_t records_max = UINT64_MAX;
-  std::int64_t end_offset = INT64_MAX;               ///< of the first record to leave
+  std::optional<std::uint64_t> records_max{};
+  std::optional<std::int64_t> end_offset{};          ///< of the first record to leave
   std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record, unless the handler gives another
   step_slices slices{};                              ///< if an intake merges the records; null: the cursor has them all
   bool is_forwarding = false;                        ///< the records are of forwarding lanes
@@ -63,9 +64,9 @@ struct step_result {
 
   // --- what its calls have done, by the handler's thread ---
 
-  bool has_flush = false;               ///< start: the handler has flush()
-  start_offsets starts{};               ///< assignment: returned by assigned()
-  std::vector<std::int64_t> times_ms{}; ///< times: time_of() for the first records, or -1
+  bool has_flush = false;                            ///< start: the handler has flush()
+  start_offsets starts{};                            ///< assignment: returned by assigned()
+  std::vector<std::optional<event_instant>> times{}; ///< times: time_of() for the first records
   std::uint64_t handled = 0;
   std::uint64_t repartitioned = 0; ///< of `handled`; they come again
   std::uint64_t dead_lettered = 0;
@@ -88,12 +89,12 @@ struct step_result {
   std::size_t store_bytes = 0;
   std::uint64_t stored_timers = 0;
   std::uint64_t late_records = 0;
-  std::optional<std::int64_t> watermark_ms{};
-  std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
+  std::optional<event_instant> watermark{};
+  std::optional<steady_instant> last_timer{};  ///< start: by then, each timer that it has set is due
   diagnostic warning{};                        ///< for the log and the status
   std::uint64_t waiting_keys = 0;              ///< with a row that waits for a retry
   std::uint64_t waiting_timer = 0;             ///< the row that has waited longest
-  std::int64_t waiting_since_ms = -1;          ///< of that row
+  std::optional<wall_instant> waiting_since{}; ///< of that row
 };
 
 struct handler_step {

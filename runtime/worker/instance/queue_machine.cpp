@@ -13,10 +13,10 @@ record_id id_of_acquired(const client::acquired_record& input) {
 
 } // namespace
 
-void queue_machine::acquired(std::vector<client::acquired_record> records, std::int64_t now_ms) {
+void queue_machine::acquired(std::vector<client::acquired_record> records, steady_instant now) {
   work_.add(std::move(records));
   is_acquiring_ = has_looked_ahead_ = false;
-  overdue_at_ms_ = now_ms + queue_.batch_ms + batch_patience_ms;
+  overdue_at_ = now + queue_.batch_ms + batch_patience_ms;
 }
 
 // --- steps ---
@@ -26,9 +26,9 @@ void queue_machine::review() {
     emit(effect::drain_queue{});
   if (is_handler_idle() && work_.drop_lost()) // a crash in their trial would not count as a delivery
     leave_trial(true);
-  auto is_overdue = seen().now_ms >= overdue_at_ms_;
+  const auto is_overdue = !overdue_at_ || seen().now >= *overdue_at_;
   if (!is_overdue)
-    wake_at(overdue_at_ms_);
+    wake_at(overdue_at_);
   else if (!is_retrying()) // which must not use up a delivery
     work_.release_surplus();
   if (may_settle() && (is_overdue || !has_started()))
@@ -68,7 +68,7 @@ bool queue_machine::run_records() {
     return false;
   look_ahead();
   run({.what = step_kind::records, .records_max = 1, .verdict = client::acknowledge_type::accept},
-      batch_cursor{work_.begin(seen().now_ms)});
+      batch_cursor{work_.begin(seen().now)});
   return true;
 }
 
@@ -82,7 +82,7 @@ std::optional<output_source> queue_machine::take_result(handler_step& step) {
     work_.failed(std::nullopt);
     return output_source{};
   }
-  return output_source{.delivery = work_.end(*step.result.verdict, seen().now_ms)};
+  return output_source{.delivery = work_.end(*step.result.verdict, seen().now)};
 }
 
 // --- acknowledgements ---

@@ -19,7 +19,7 @@ public:
   queue_machine(step_settings common, queue_settings queue)
       : step_machine(std::move(common)), queue_(queue), work_(queue.batch_ms) {}
 
-  void acquired(std::vector<client::acquired_record> records, std::int64_t now_ms);
+  void acquired(std::vector<client::acquired_record> records, steady_instant now);
   /// No more records will arrive.
   void drained() { is_drained_ = true; }
   void output_failed(const output_failure& failure) override;
@@ -47,7 +47,7 @@ private:
 
   const queue_settings queue_;
   work_list work_;
-  std::int64_t overdue_at_ms_ = 0;
+  std::optional<steady_instant> overdue_at_; ///< empty before the first batch
   bool has_looked_ahead_ = false;
   bool is_acquiring_ = false;
   bool is_draining_ = false;

@@ -14,14 +14,14 @@ public:
   slice_queue(intake& source, bool is_forwarding) : source_(source), is_forwarding_(is_forwarding) {}
 
   /// At the first record; null if the intake has none for now.
-  const batch_cursor* first(std::int64_t now_ms);
+  const batch_cursor* first(steady_instant now);
   /// The first slices, as long as `may_follow` accepts them; null if that is only one.
-  step_slices for_step(std::int64_t now_ms, const std::function<bool(const input_slice&)>& may_follow);
+  step_slices for_step(steady_instant now, const std::function<bool(const input_slice&)>& may_follow);
   /// Tells the intake what the step has handled.
   void note_result(const handler_step& step);
 
   /// The first slice that is not prepared, unless `records` wait before it.
-  std::optional<batch_cursor> unprepared(std::int64_t now_ms, std::size_t records);
+  std::optional<batch_cursor> unprepared(steady_instant now, std::size_t records);
   bool has_prepared_first() const noexcept { return prepared_ > 0; }
   void leave_unprepared() { ++prepared_; }
 
@@ -29,7 +29,7 @@ public:
   bool is_failing = false;
 
 private:
-  bool has_slice(std::size_t index, std::int64_t now_ms);
+  bool has_slice(std::size_t index, steady_instant now);
 
   intake& source_;
   const bool is_forwarding_;
@@ -53,14 +53,14 @@ public:
   /// The queue of the current or the next step.
   slice_queue& current() noexcept { return is_forwarding_ ? forwarding_ : handling_; }
   bool is_forwarding() const noexcept { return is_forwarding_; }
-  bool can_handle(restrictions now) const {
-    return !now.only_forwards && !(now.is_backing_off && handling_.is_backing_off);
+  bool can_handle(restrictions limits) const {
+    return !limits.only_forwards && !(limits.is_backing_off && handling_.is_backing_off);
   }
   /// Returns the first record of the next step; null if there is none.
-  const batch_cursor* choose(restrictions now, std::int64_t now_ms);
+  const batch_cursor* choose(restrictions limits, steady_instant now);
   void note_result(const handler_step& step);
   /// After new input: when a commit must show the other instances how far this one has forwarded.
-  std::optional<std::int64_t> commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms, bool is_held);
+  std::optional<steady_instant> commit_due(steady_instant now, std::int64_t interval_ms, bool is_held);
 
 private:
   intake& source_;

@@ -1,5 +1,7 @@
 #include "runtime/worker/instance/step_machine.hpp"
 
+#include "runtime/worker/time/invariants.hpp"
+
 #include <algorithm>
 
 namespace troupe::worker {
@@ -21,21 +23,21 @@ std::vector<step_effect> step_machine::advance(const step_surroundings& seen) {
   for (must_decide_again_ = true; effects_.empty() && std::exchange(must_decide_again_, false);)
     decide();
   if (phase_ != phase::ended)
-    wake_at(commit_at_ms_);
+    wake_at(commit_at_);
   return std::exchange(effects_, {});
 }
 
 void step_machine::decide() {
   if (phase_ == phase::created || phase_ == phase::ended)
     return;
-  if (commit_at_ms_ && seen_.now_ms >= *commit_at_ms_) {
-    commit_at_ms_.reset();
+  if (is_reached(commit_at_, seen_.now)) {
+    commit_at_.reset();
     request_commit();
     interrupt();
   }
   if (is_committing_)
     return;
-  if (checkpoint_since_ms_ && !has_uncommitted())
+  if (checkpoint_since_ && !has_uncommitted())
     note_commit_time();
   if (crash_) {
     on_crash(*crash_);
@@ -51,7 +53,7 @@ void step_machine::decide() {
   const auto has_callers = has_readers_ || has_replies_;
   const auto goes_on = has_callers && phase_ == phase::running && !is_commit_due_ && has_uncommitted() && has_records();
   if (goes_on)
-    commit_by(seen_.now_ms + caller_patience_ms());
+    commit_by(seen_.now + caller_patience_ms());
   if ((is_commit_due_ || needs_commit() || (has_callers && !goes_on) || phase_ == phase::finishing) && checkpoint())
     return;
   if (!goes_on && std::exchange(has_readers_, false))
@@ -70,7 +72,7 @@ void step_machine::run_next() {
   if (seen_.is_writer_backed_up || (!timers_had_turn_ && run_timers()))
     return;
   if (is_backing_off())
-    wake_at(retry_at_ms_);
+    wake_at(retry_at_);
   if (is_backing_off() || seen_.holds_records ? run_other_records() : run_records() || on_idle())
     return;
   if (run_timers())
@@ -87,14 +89,12 @@ bool step_machine::run_timers() {
   return seen_.has_due_timer;
 }
 
-void step_machine::wake_at(std::optional<std::int64_t> at_ms) {
-  if (at_ms && (!deadline_ms_ || *at_ms < *deadline_ms_))
-    deadline_ms_ = at_ms;
-}
+void step_machine::wake_at(std::optional<steady_instant> at) { deadline_ = earlier_of(deadline_, at); }
 
 // --- steps ---
 
 void step_machine::run(step_request request, std::optional<batch_cursor> cursor) {
+  CHECK_INSTANCE(!is_busy_ && !is_committing_, "at most one step or commit is in flight");
   last_step_ = request.what;
   if (request.what != step_kind::flush)
     timers_had_turn_ = request.what == step_kind::timers;
@@ -110,9 +110,10 @@ void step_machine::interrupt() {
     emit(effect::interrupt_step{});
 }
 
-void step_machine::returned(handler_step step, std::int64_t now_ms) {
+void step_machine::returned(handler_step step, steady_instant now) {
   using enum step_kind;
-  seen_.now_ms = now_ms;
+  CHECK_INSTANCE(is_busy_, "only a running step returns");
+  seen_.now = now;
   is_busy_ = false;
   if (phase_ == phase::ended)
     return;
@@ -144,8 +145,8 @@ void step_machine::returned(handler_step step, std::int64_t now_ms) {
 
 void step_machine::back_off(const handler_step& step) {
   is_retrying_forward_ = step.request.is_forwarding;
-  retry_at_ms_ =
-      seen_.now_ms
+  retry_at_ =
+      seen_.now
       + std::max(history_.failures.backoff_ms(++retries_), std::min(step.result.retry->delay_ms, retry_delay_max_ms));
   const handler_failure why{"retrying later: " + step.result.retry->why, step.cursor->input(),
                             step.cursor->position().next.value()};
@@ -155,20 +156,21 @@ void step_machine::back_off(const handler_step& step) {
 // --- commits ---
 
 void step_machine::schedule_commit() {
-  if (!is_commit_due_ && !commit_at_ms_ && settings_.commit_interval_ms > 0)
-    commit_at_ms_ = seen_.now_ms + settings_.commit_interval_ms;
+  if (!is_commit_due_ && !commit_at_ && settings_.commit_interval_ms > 0)
+    commit_at_ = seen_.now + settings_.commit_interval_ms;
 }
 
 void step_machine::commit_when_idle() {
-  commit_by(std::max(seen_.now_ms, rests_until_ms_));
-  must_decide_again_ = seen_.now_ms >= rests_until_ms_;
+  const auto is_resting = seen_.now < rests_until_;
+  commit_by(is_resting ? *rests_until_ : seen_.now);
+  must_decide_again_ = !is_resting;
 }
 
 /// The more records a commit has had, the longer the instance waits for company for the next one.
 void step_machine::note_commit_time() {
-  last_commit_ms_ = seen_.now_ms - std::exchange(checkpoint_since_ms_, {}).value_or(0);
+  last_commit_ms_ = seen_.now - *std::exchange(checkpoint_since_, {});
   const auto rests = std::clamp<std::int64_t>(std::exchange(work_, 0) - 1, 0, rest_per_commit_max);
-  rests_until_ms_ = seen_.now_ms + rests * std::max<std::int64_t>(last_commit_ms_, 1);
+  rests_until_ = seen_.now + rests * std::max<std::int64_t>(last_commit_ms_, 1);
 }
 
 bool step_machine::checkpoint() {
@@ -180,7 +182,7 @@ bool step_machine::checkpoint() {
     run({step_kind::flush});
     return true;
   }
-  checkpoint_since_ms_ = checkpoint_since_ms_.value_or(seen_.now_ms);
+  checkpoint_since_ = checkpoint_since_.value_or(seen_.now);
   if (seen_.has_held_outputs) {
     request_commit(); // the store changes are written with the outputs, so no step may run before their commit
     emit(effect::release_outputs{});
@@ -194,15 +196,16 @@ bool step_machine::checkpoint() {
 /// The slower the commits are, the more of a backlog each one takes.
 std::int64_t step_machine::caller_patience_ms() const { return std::max(read_patience_ms, last_commit_ms_); }
 
-void step_machine::request_read(std::int64_t now_ms) {
+void step_machine::request_read(steady_instant now) {
   has_readers_ = true;
   if (is_busy_)
-    commit_by(now_ms + caller_patience_ms());
+    commit_by(now + caller_patience_ms());
 }
 
-void step_machine::commit_by(std::int64_t at_ms) { commit_at_ms_ = std::min(commit_at_ms_.value_or(INT64_MAX), at_ms); }
+void step_machine::commit_by(steady_instant at) { commit_at_ = std::min(commit_at_.value_or(at), at); }
 
 void step_machine::committed() {
+  CHECK_INSTANCE(is_committing_, "only a commit that was requested ends");
   is_committing_ = is_commit_due_ = has_replies_ = false;
   must_decide_again_ = true;
   on_committed();
@@ -210,8 +213,8 @@ void step_machine::committed() {
 
 // --- failures ---
 
-void step_machine::lost(const handler_failure& failure, std::int64_t now_ms) {
-  seen_.now_ms = now_ms;
+void step_machine::lost(const handler_failure& failure, steady_instant now) {
+  seen_.now = now;
   if (phase_ != phase::ended)
     fail_handler(failure, failure_cause::handler_lost, is_busy_ || (has_flush_ && has_uncommitted()));
 }
@@ -223,7 +226,7 @@ void step_machine::reject_output(handler_failure failure) {
 
 void step_machine::fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work) {
   auto why = failure.describe();
-  auto delay_ms = history_.failures.failed(failure, seen_.now_ms);
+  auto delay_ms = history_.failures.failed(failure, seen_.now.value());
   std::erase_if(history_.stuck_calls, [](const auto& call) { return call.expired(); });
   if (history_.stuck_calls.size() >= stuck_calls_max) {
     delay_ms.reset();
@@ -246,8 +249,8 @@ bool step_machine::enter_trial(const std::string& why, bool is_certain) {
   if (is_in_trial_)
     return true;
   if (!ticket_)
-    ticket_ = settings_.trials->queue(is_certain, seen_.now_ms);
-  auto entered = settings_.trials->enter(*ticket_, seen_.now_ms);
+    ticket_ = settings_.trials->queue(is_certain, seen_.now.value());
+  auto entered = settings_.trials->enter(*ticket_, seen_.now.value());
   is_in_trial_ = entered.has_value();
   if (auto text = why + "; " + (entered ? "trying again" : entered.error().detail); text != trial_status_) {
     trial_status_ = text;
@@ -258,7 +261,7 @@ bool step_machine::enter_trial(const std::string& why, bool is_certain) {
     });
   }
   if (!is_in_trial_)
-    wake_at(seen_.now_ms + trial_poll_ms);
+    wake_at(seen_.now + trial_poll_ms);
   return is_in_trial_;
 }
 

@@ -30,13 +30,13 @@ struct step_settings {
 
 /// What the actor sees when it calls advance().
 struct step_surroundings {
-  std::int64_t now_ms = 0;
+  steady_instant now{};
   bool has_handler = false; ///< false while a failed one waits for its replacement
   bool is_writer_idle = true;
   bool is_writer_backed_up = false;
   // Needed only if step_machine::is_handler_idle().
   bool has_due_timer = false;
-  std::optional<std::int64_t> next_timer_ms{}; ///< on the clock of step_result::last_timer_ms
+  std::optional<steady_instant> next_timer{};
   std::size_t store_bytes = 0;
   bool has_idle_timer = false; ///< one that is due once all input is handled
   bool has_held_outputs = false;
@@ -65,14 +65,14 @@ public:
   virtual ~step_machine() = default;
 
   void start() { enter(phase::running); }
-  void returned(handler_step step, std::int64_t now_ms);
+  void returned(handler_step step, steady_instant now);
   /// The handler timed out or was killed.
-  void lost(const handler_failure& failure, std::int64_t now_ms);
+  void lost(const handler_failure& failure, steady_instant now);
   void crashed(handler_crash crash) { crash_ = crash_.value_or(std::move(crash)); }
   virtual void output_failed(const output_failure& failure) = 0;
   void committed();
   /// effect::serve_reads follows as soon as the stores hold only committed state, which brings the commit forward.
-  void request_read(std::int64_t now_ms);
+  void request_read(steady_instant now);
   /// Ends after a last commit; with `drain`, once the input received so far is handled.
   void finish(bool drain);
   /// Ends at once, without effect::end.
@@ -81,7 +81,7 @@ public:
   /// The effects of the events so far or, if there are none, of the next decision. Empty: it waits for an event.
   std::vector<step_effect> advance(const step_surroundings& seen);
   /// When to call advance() even without an event.
-  std::optional<std::int64_t> take_deadline_ms() { return std::exchange(deadline_ms_, {}); }
+  std::optional<steady_instant> take_deadline() { return std::exchange(deadline_, {}); }
 
   phase current_phase() const noexcept { return phase_; }
   bool is_handler_idle() const noexcept { return has_started_ && !is_busy_; }
@@ -137,14 +137,14 @@ protected:
   void run(step_request request, std::optional<batch_cursor> cursor = {});
   void interrupt();
   void enter(phase next);
-  void wake_at(std::optional<std::int64_t> at_ms);
+  void wake_at(std::optional<steady_instant> at);
   /// Takes the next move toward a commit. False if there is nothing to commit.
   bool checkpoint();
   /// Commits before the next step, instead of at the end of the interval.
   void request_commit() { is_commit_due_ = true; }
   /// Commits within the interval, even if that interrupts a step.
   void schedule_commit();
-  void commit_by(std::int64_t at_ms);
+  void commit_by(steady_instant at);
   void reject_output(handler_failure failure);
   void forget_rejection() { rejection_.reset(); }
   /// Timers wait until a step of records has run.
@@ -160,7 +160,7 @@ protected:
   step_kind last_step() const noexcept { return last_step_; }
   /// The next record has asked for a retry, and no record was handled since.
   bool is_retrying() const noexcept { return retries_ > 0; }
-  bool is_backing_off() const noexcept { return seen_.now_ms < retry_at_ms_; }
+  bool is_backing_off() const noexcept { return seen_.now < retry_at_; }
   bool has_started() const noexcept { return has_started_; }
   bool has_flush() const noexcept { return has_flush_; }
   bool needs_flush() const noexcept { return needs_flush_; }
@@ -180,7 +180,7 @@ private:
   instance_history& history_;
   step_surroundings seen_;
   std::vector<step_effect> effects_;
-  std::optional<std::int64_t> deadline_ms_;
+  std::optional<steady_instant> deadline_;
   phase phase_ = phase::created;
   bool must_decide_again_ = false;
 
@@ -193,15 +193,15 @@ private:
   bool timers_had_turn_ = false;
   std::int64_t retries_ = 0; ///< in a row
   bool is_retrying_forward_ = false;
-  std::int64_t retry_at_ms_ = INT64_MIN;
+  std::optional<steady_instant> retry_at_;
   std::optional<handler_failure> rejection_;
   std::optional<handler_crash> crash_;
 
-  std::optional<std::int64_t> commit_at_ms_;
-  std::optional<std::int64_t> checkpoint_since_ms_;
+  std::optional<steady_instant> commit_at_;
+  std::optional<steady_instant> checkpoint_since_;
   std::int64_t last_commit_ms_ = 0; ///< how long it took
   std::int64_t work_ = 0;           ///< the records and timers with an effect since the last commit
-  std::int64_t rests_until_ms_ = INT64_MIN;
+  std::optional<steady_instant> rests_until_;
   bool is_commit_due_ = false;
   bool is_committing_ = false;
   bool has_readers_ = false;

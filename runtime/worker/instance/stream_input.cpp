@@ -1,22 +1,19 @@
 #include "runtime/worker/instance/stream_input.hpp"
 
-namespace troupe::worker {
+#include "runtime/worker/time/invariants.hpp"
 
-void stream_input::release_handled() {
-  for (const auto id : queue_.release_handled())
-    owner_.emit(effect::release_batch{id});
-}
+namespace troupe::worker {
 
 void stream_input::note_position(const batch_cursor& cursor) {
   if (queue_.note_position(cursor))
-    owner_.has_progress();
+    news_.has_progress = true;
 }
 
-void stream_input::add(client::record_batch records, std::uint64_t id, std::int64_t /*now_ms*/) {
+void stream_input::add(client::record_batch records, std::uint64_t id, steady_instant /*now*/) {
   queue_.add(batch_cursor{std::move(records)}, id);
 }
 
-const batch_cursor* stream_input::next(restrictions /*now*/, std::int64_t /*now_ms*/) {
+const batch_cursor* stream_input::next(restrictions /*limits*/, steady_instant /*now*/) {
   for (; queue_.current() != nullptr; queue_.leave_current()) {
     const auto& one = *queue_.current();
     if (one.is_revoked)
@@ -25,10 +22,8 @@ const batch_cursor* stream_input::next(restrictions /*now*/, std::int64_t /*now_
       break;
     note_position(one.cursor);
     if (one.is_end)
-      owner_.reached_end(one.cursor.input());
+      news_.ends_reached.push_back(one.cursor.input());
   }
-  if (!owner_.may_rewind())
-    release_handled();
   return queue_.current() != nullptr ? &queue_.current()->cursor : nullptr;
 }
 
@@ -41,6 +36,7 @@ void stream_input::prepare(prepare_query query, const std::function<bool(const b
 }
 
 void stream_input::take_result(const handler_step& step) {
+  CHECK_INSTANCE(queue_.current() != nullptr, "the batch of a step is kept until the step returns");
   if (queue_.current()->is_revoked || step.result.handled == 0)
     return;
   queue_.current()->cursor = *step.cursor;
@@ -51,15 +47,15 @@ namespace {
 
 class merged_input final : public stream_input {
 public:
-  merged_input(std::shared_ptr<intake> lanes, machine owner)
-      : stream_input(std::move(owner)), intake_(std::move(lanes)) {}
+  merged_input(std::shared_ptr<intake> lanes, std::string actor)
+      : actor_(std::move(actor)), intake_(std::move(lanes)) {}
 
   /// The batch is released at once, or one input could use up the credit of all.
-  void add(client::record_batch records, std::uint64_t id, std::int64_t now_ms) override {
+  void add(client::record_batch records, std::uint64_t id, steady_instant now) override {
     intake_->add(records);
     has_new_input_ = true;
-    regulate(now_ms);
-    owner().emit(effect::release_batch{id});
+    regulate(now);
+    news().effects.emplace_back(effect::release_batch{id});
   }
 
   void add_end(const client::named_partition& input, offset next) override {
@@ -67,15 +63,15 @@ public:
     intake_->add_end(input, next);
   }
 
-  const batch_cursor* next(restrictions now, std::int64_t now_ms) override {
-    const auto* cursor = turns_.choose(now, now_ms);
-    regulate(now_ms);
+  const batch_cursor* next(restrictions limits, steady_instant now) override {
+    const auto* cursor = turns_.choose(limits, now);
+    regulate(now);
     return cursor;
   }
 
   void prepare(prepare_query query, const std::function<bool(const batch_cursor&)>& announce) override {
     for (auto& own = turns_.handling(); own.has_prepared_first() || query.is_handler_idle; own.leave_unprepared())
-      if (const auto cursor = own.unprepared(query.now_ms, query.records); !cursor || !announce(*cursor))
+      if (const auto cursor = own.unprepared(query.now, query.records); !cursor || !announce(*cursor))
         return;
   }
 
@@ -84,35 +80,35 @@ public:
     if (step.request.what == step_kind::times)
       return;
     if (step.result.handled > 0)
-      owner().has_progress();
+      news().has_progress = true;
     has_new_input_ |= step.request.is_forwarding && step.result.handled > 0;
     follow_intake();
   }
 
-  void regulate(std::int64_t now_ms) override {
-    for (auto& change : intake_->regulate(now_ms))
-      owner().emit(std::move(change));
-    if (const auto due_ms = intake_->due_at_ms(); due_ms && *due_ms > now_ms)
-      owner().wake_at(*due_ms);
+  void regulate(steady_instant now) override {
+    for (auto& change : intake_->regulate(now))
+      news().effects.emplace_back(std::move(change));
+    if (const auto due = intake_->due_at(); due && *due > now)
+      news().wake_at = earlier_of(news().wake_at, due);
     for (const auto& input : intake_->take_overdue())
-      owner().emit(effect::warn{owner().actor + ": " + input.to_string() + " has delivered nothing for "
-                                + std::to_string(merge_patience_ms)
-                                + " ms: continuing with the other inputs, out of timestamp order"});
+      news().effects.emplace_back(effect::warn{actor_ + ": " + input.to_string() + " has delivered nothing for "
+                                               + std::to_string(merge_patience_ms)
+                                               + " ms: continuing with the other inputs, out of timestamp order"});
   }
 
-  std::optional<std::int64_t> between_steps(std::int64_t now_ms, std::int64_t interval_ms, bool is_held) override {
+  std::optional<steady_instant> between_steps(steady_instant now, std::int64_t interval_ms, bool is_held) override {
     follow_intake();
-    return has_new_input_ ? turns_.commit_due_ms(now_ms, interval_ms, is_held) : std::nullopt;
+    return has_new_input_ ? turns_.commit_due(now, interval_ms, is_held) : std::nullopt;
   }
 
-  std::vector<input_slice> take_untimed(restrictions now, std::int64_t now_ms) override {
-    if (now.keeps_turn || !turns_.can_handle(now) || turns_.handling().first(now_ms) != nullptr)
+  std::vector<input_slice> take_untimed(restrictions limits, steady_instant now) override {
+    if (limits.keeps_turn || !turns_.can_handle(limits) || turns_.handling().first(now) != nullptr)
       return {};
     return intake_->take_untimed();
   }
 
-  step_slices slices_for_step(std::int64_t now_ms, const std::function<bool(const input_slice&)>& may_follow) override {
-    return turns_.current().for_step(now_ms, may_follow);
+  step_slices slices_for_step(steady_instant now, const std::function<bool(const input_slice&)>& may_follow) override {
+    return turns_.current().for_step(now, may_follow);
   }
 
   bool is_empty() override { return intake_->is_empty(); }
@@ -127,12 +123,13 @@ private:
   void follow_intake() {
     for (const auto& one : intake_->partitions()) {
       if (one.has_read() && queue().note_position(one.settings().input, one.position()))
-        owner().has_progress();
+        news().has_progress = true;
       if (one.has_caught_up_once())
-        owner().reached_end(one.settings().input);
+        news().ends_reached.push_back(one.settings().input);
     }
   }
 
+  const std::string actor_;
   std::shared_ptr<intake> intake_;
   slice_turns turns_{*intake_};
   bool has_new_input_ = false; ///< since the last commit began
@@ -140,10 +137,10 @@ private:
 
 } // namespace
 
-std::shared_ptr<stream_input> make_stream_input(std::shared_ptr<intake> lanes, stream_input::machine owner) {
+std::unique_ptr<stream_input> make_stream_input(std::shared_ptr<intake> lanes, std::string actor) {
   if (lanes)
-    return std::make_shared<merged_input>(std::move(lanes), std::move(owner));
-  return std::make_shared<stream_input>(std::move(owner));
+    return std::make_unique<merged_input>(std::move(lanes), std::move(actor));
+  return std::make_unique<stream_input>();
 }
 
 } // namespace troupe::worker

@@ -1,6 +1,5 @@
 #include "runtime/worker/instance/stream_machine.hpp"
 
-#include "runtime/worker/instance/stream_input.hpp"
 #include "runtime/worker/instance/stream_status.hpp"
 
 #include <algorithm>
@@ -8,18 +7,8 @@
 namespace troupe::worker {
 
 stream_machine::stream_machine(step_settings common, stream_settings stream)
-    : step_machine(std::move(common)), stream_(std::move(stream)), crashes_(history().crashes) {
-  auto on_move = [this] {
-    has_uncommitted_ = true;
-    schedule_commit();
-  };
-  input_ = make_stream_input(stream_.lanes || stream_.merged_inputs.empty()
-                                 ? stream_.lanes
-                                 : std::make_shared<intake>(merging(stream_.merged_inputs)),
-                             {settings().actor, [this](step_effect what) { emit(std::move(what)); },
-                              [this](std::int64_t at_ms) { wake_at(at_ms); }, on_move,
-                              [this](const client::named_partition& input) { crashes_.reached_end(input); },
-                              [this] { return stream_.keeps_batches && has_uncommitted_; }});
+    : step_machine(std::move(common)), stream_(std::move(stream)), crashes_(history().crashes),
+      input_(make_stream_input(stream_.lanes, settings().actor)) {
   crashes_.cancel_try();
 }
 
@@ -37,9 +26,10 @@ void stream_machine::assign(client::partition_set partitions, bool is_confirmed)
 void stream_machine::add_batch(client::record_batch records, std::uint64_t id) {
   at_end_.erase({records.topic(), records.partition()});
   if (current_phase() == phase::running)
-    input_->add(std::move(records), id, seen().now_ms);
+    input_->add(std::move(records), id, seen().now);
   else
     input_->queue().add(batch_cursor{std::move(records)}, id, true);
+  take_input_news();
   if (current_phase() == phase::ended)
     on_abandoned();
 }
@@ -71,14 +61,32 @@ void stream_machine::note_gap(const client::partition_notice& notice) {
   });
 }
 
-void stream_machine::confirm_pause(const client::named_partition& input) { input_->confirm_pause(input); }
+void stream_machine::take_input_news() {
+  auto news = std::exchange(input_->news(), {});
+  for (auto& effect : news.effects)
+    emit(std::move(effect));
+  wake_at(news.wake_at);
+  for (const auto& input : news.ends_reached)
+    crashes_.reached_end(input);
+  if (news.has_progress) {
+    has_uncommitted_ = true;
+    schedule_commit();
+  }
+}
 
-const client::offset_map& stream_machine::positions() const noexcept { return input_->queue().positions(); }
+void stream_machine::release_batches() {
+  for (const auto id : input_->queue().release_handled())
+    emit(effect::release_batch{id});
+}
 
 bool stream_machine::is_caught_up() { return input_->is_empty() && has_read_all(); }
 
 const batch_cursor* stream_machine::find_records() {
-  return input_->next({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
+  const auto* next = input_->next({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now);
+  take_input_news();
+  if (!stream_.keeps_batches || !has_uncommitted_) // else a failure goes back to them
+    release_batches();
+  return next;
 }
 
 bool stream_machine::run_other_records() { return input_->has_lanes() && run_records(); }
@@ -94,29 +102,31 @@ failed_records stream_machine::dead_letters(const client::named_partition& input
 /// Not for a batch whose records need care: those are prepared one by one, at their turn.
 bool stream_machine::announce(const batch_cursor& cursor) {
   const auto verdict = crashes_.judge(cursor.input(), cursor.position().next.value());
-  if (verdict.records_max != UINT64_MAX || verdict.end_offset < cursor.end_offset())
+  if (verdict.records_max || is_reached(verdict.end_offset, cursor.end_offset() - 1))
     return false;
   emit(effect::prepare{cursor, cursor.end_offset(), dead_letters(cursor.input())});
   return true;
 }
 
 void stream_machine::review() {
-  input_->regulate(seen().now_ms);
+  input_->regulate(seen().now);
+  take_input_news();
   const auto window = prepare_window_factor * settings().concurrency;
   if (window > 0 && has_started() && told_partitions_ == partitions_ && current_phase() != phase::finishing)
-    input_->prepare({window, is_handler_idle(), seen().now_ms},
-                    [this](const auto& cursor) { return announce(cursor); });
+    input_->prepare({window, is_handler_idle(), seen().now}, [this](const auto& cursor) { return announce(cursor); });
 }
 
 bool stream_machine::before_step() {
-  if (started_ms_)
-    if (const auto due_ms = input_->between_steps(seen().now_ms, settings().commit_interval_ms, seen().holds_records))
-      publish_by(*due_ms);
-  if (publish_at_ms_ && seen().now_ms >= *publish_at_ms_) {
+  if (started_) {
+    const auto due = input_->between_steps(seen().now, settings().commit_interval_ms, seen().holds_records);
+    take_input_news();
+    publish_at_ = earlier_of(publish_at_, due);
+  }
+  if (is_reached(publish_at_, seen().now)) {
     has_uncommitted_ = true;
     request_commit();
   } else {
-    wake_at(publish_at_ms_);
+    wake_at(publish_at_);
   }
   if (current_phase() == phase::finishing)
     crashes_.end_probation();
@@ -154,7 +164,7 @@ bool stream_machine::run_assignment() {
 
 /// Records that are given up, or have crashed a process, are left out: time_of() may be the cause.
 bool stream_machine::run_times() {
-  auto slices = input_->take_untimed({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
+  auto slices = input_->take_untimed({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now);
   if (slices.empty())
     return false;
   const batch_cursor first{slices.front()};
@@ -166,9 +176,9 @@ bool stream_machine::run_times() {
   return true;
 }
 
-bool stream_machine::is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const {
+bool stream_machine::is_ordinary(const client::named_partition& input, std::int64_t first) const {
   const auto verdict = crashes_.judge(input, first);
-  return verdict.records_max == UINT64_MAX && verdict.end_offset >= end && dead_letters(input).empty()
+  return !verdict.records_max && !verdict.end_offset && dead_letters(input).empty()
          && !history().failures.next_without_room(input, first);
 }
 
@@ -208,7 +218,7 @@ bool stream_machine::run_records() {
     }
   }
   if (const auto next_full = history().failures.next_without_room(input, first + 1))
-    verdict.end_offset = std::min(verdict.end_offset, next_full->first);
+    verdict.end_offset = earlier_of(verdict.end_offset, std::optional{next_full->first});
   step_request request{.what = step_kind::records,
                        .dead_letters = std::move(dead),
                        .records_max = is_trying_alone_ ? 1 : verdict.records_max,
@@ -216,18 +226,17 @@ bool stream_machine::run_records() {
                        .is_forwarding = input_->is_forwarding()};
   std::set<std::uint32_t> ordinary; // partitions
   auto may_follow = [&](const input_slice& next) {
-    return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0, INT64_MAX);
+    return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0);
   };
-  if (input_->has_lanes() && (request.is_forwarding || settings().concurrency == 0)
-      && is_ordinary(input, first, INT64_MAX))
-    request.slices = input_->slices_for_step(seen().now_ms, may_follow);
+  if (input_->has_lanes() && (request.is_forwarding || settings().concurrency == 0) && is_ordinary(input, first))
+    request.slices = input_->slices_for_step(seen().now, may_follow);
   run(std::move(request), *cursor);
   return true;
 }
 
 /// A failure replaces the handler and its timers, so retrying sooner would keep an expiry timer from ever running.
 bool stream_machine::may_have_room(std::size_t full_at_bytes) const {
-  return seen().store_bytes < full_at_bytes || !seen().next_timer_ms || seen().next_timer_ms > first_timers_ms_;
+  return seen().store_bytes < full_at_bytes || !seen().next_timer || seen().next_timer > first_timers_;
 }
 
 bool stream_machine::on_idle() {
@@ -240,15 +249,15 @@ bool stream_machine::on_idle() {
 
 std::optional<output_source> stream_machine::take_result(handler_step& step) {
   using enum step_kind;
-  if (step.request.what == start && !started_ms_)
-    started_ms_ = seen().now_ms;
+  if (step.request.what == start && !started_)
+    started_ = seen().now;
   if (step.request.what == records) {
     crashes_.survived(step.result.handled);
     is_trying_alone_ = false;
   }
   // Else the next failure could repeat a dead letter.
-  if (step.request.records_max != UINT64_MAX || step.result.dead_lettered > step.result.undecodable
-      || step.result.given_up_timer != 0 || step.result.needs_commit)
+  if (step.request.records_max || step.result.dead_lettered > step.result.undecodable || step.result.given_up_timer != 0
+      || step.result.needs_commit)
     request_commit();
   if (step.result.given_up_timer != 0) {
     history().failures.dead_timers_written();
@@ -259,12 +268,13 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     return std::nullopt; // its buffered work is gone
   if (step.request.what == start) {
     told_partitions_.clear();
-    first_timers_ms_ = step.result.last_timer_ms;
+    first_timers_ = step.result.last_timer;
   } else if (step.request.what == assignment) {
     told_partitions_ = std::move(step.request.partitions);
     starts_ = std::move(step.result.starts);
   } else if (step.cursor) {
     input_->take_result(step);
+    take_input_news();
   }
   if (step.result.retry)
     show_blocked(record_id{step.cursor->input().topic, step.cursor->input().partition.value(),
@@ -303,7 +313,7 @@ void stream_machine::output_failed(const output_failure& failure) {
 
 void stream_machine::commit() {
   input_->begin_commit();
-  publish_at_ms_.reset();
+  publish_at_.reset();
   emit(effect::commit{stream_.commits_manually ? std::exchange(manual_commits_, {}) : positions()});
 }
 
@@ -315,20 +325,20 @@ void stream_machine::on_committed() {
     crashes_.committed(positions);
   history().status->update([&](instance_status& status) { show_commit(status, positions); });
   input_->queue().committed();
-  input_->release_handled();
+  release_batches();
 }
 
 bool stream_machine::commit_crash_marks() {
   auto is_urgent = crashes_.take_change();
-  if (started_ms_ && !stream_.keeps_batches) {
-    crashes_.running_for(seen().now_ms - *started_ms_);
+  if (started_ && !stream_.keeps_batches) {
+    crashes_.running_for(seen().now - *started_);
     if (crashes_.take_change()) {
       is_urgent |= !needs_flush(); // clearing a mark is no reason to call flush() early
       has_uncommitted_ = true;
       schedule_commit();
     }
     if (auto next_ms = crashes_.next_review_ms())
-      wake_at(*started_ms_ + *next_ms);
+      wake_at(*started_ + *next_ms);
   }
   if (!is_urgent)
     return false;
@@ -384,7 +394,7 @@ void stream_machine::on_failure(const handler_failure& failure, failure_cause, b
 
 void stream_machine::on_abandoned() {
   input_->queue().leave_all();
-  input_->release_handled();
+  release_batches();
   if (std::exchange(must_confirm_, false))
     emit(effect::confirm_assignment{});
 }

@@ -2,14 +2,11 @@
 #pragma once
 
 #include "runtime/worker/instance/step_machine.hpp"
-#include "runtime/worker/intake/input_queue.hpp"
+#include "runtime/worker/instance/stream_input.hpp"
 
 #include <algorithm>
 
 namespace troupe::worker {
-
-class intake;
-class stream_input;
 
 struct stream_settings {
   /// For a handler without stores and transactions: batches are kept until a commit covers them, so the machine can go
@@ -17,8 +14,7 @@ struct stream_settings {
   bool keeps_batches = false;
   bool is_job = false; ///< in a client's process, whose next run gets new attempts after a refusal
   bool commits_manually = false;
-  std::vector<client::named_partition> merged_inputs{}; ///< by timestamp; empty: batches are handled as they arrive
-  std::shared_ptr<intake> lanes{};                      ///< replaces merged_inputs
+  std::shared_ptr<intake> lanes{}; ///< null: batches are handled as they arrive
 };
 
 class stream_machine final : public step_machine {
@@ -32,12 +28,12 @@ public:
   /// Error: the partition cannot be read any further. With `is_unread`, offset 0 only stands for its beginning.
   result<void> add_notice(const client::partition_notice& notice, bool is_unread);
   /// After an effect::regulate_input that needs a confirmation.
-  void confirm_pause(const client::named_partition& input);
-  /// Commits by then even without new work, because other instances or actors wait for the marks.
-  void publish_by(std::int64_t at_ms) { publish_at_ms_ = std::min(at_ms, publish_at_ms_.value_or(at_ms)); }
+  void confirm_pause(const client::named_partition& input) { input_->confirm_pause(input); }
+  /// Commits even without new work, because other instances or actors wait for the marks.
+  void publish() { publish_at_ = seen().now; }
   void output_failed(const output_failure& failure) override;
   /// Of the inputs that have moved since the start, including what is not committed yet.
-  const client::offset_map& positions() const noexcept;
+  const client::offset_map& positions() const noexcept { return input_->queue().positions(); }
 
 private:
   void review() override;
@@ -63,10 +59,12 @@ private:
   void on_abandoned() override;
   void on_stopped() override;
 
+  void take_input_news();
+  void release_batches();
   void note_gap(const client::partition_notice& notice);
   bool run_times();
-  /// Whether records need neither a verdict of their own nor a dead letter.
-  bool is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const;
+  /// Whether the records from `first` on need neither a verdict of their own nor a dead letter.
+  bool is_ordinary(const client::named_partition& input, std::int64_t first) const;
   bool announce(const batch_cursor& cursor);
   /// Moves on to the next input that has records; null if there is none.
   const batch_cursor* find_records();
@@ -81,8 +79,8 @@ private:
 
   const stream_settings stream_;
   crash_tracker& crashes_;
-  std::shared_ptr<stream_input> input_;
-  std::optional<std::int64_t> publish_at_ms_;
+  std::unique_ptr<stream_input> input_;
+  std::optional<steady_instant> publish_at_;
   client::offset_map manual_commits_;
   bool has_uncommitted_ = false;
 
@@ -92,9 +90,9 @@ private:
   start_offsets starts_;
   bool must_confirm_ = false;
 
-  std::optional<std::int64_t> started_ms_;      ///< when the first start() returned or threw
-  std::optional<std::int64_t> first_timers_ms_; ///< by then, each timer that start() has set has run
-  bool is_trying_alone_ = false;                ///< the next record is committed as `trying`, or is being so
+  std::optional<steady_instant> started_;      ///< when the first start() returned or threw
+  std::optional<steady_instant> first_timers_; ///< by then, each timer that start() has set has run
+  bool is_trying_alone_ = false;               ///< the next record is committed as `trying`, or is being so
 };
 
 } // namespace troupe::worker

@@ -29,8 +29,8 @@ void show_step(instance_status& status, std::int32_t instance, const handler_ste
   status.late_records += step.result.late_records;
   status.dropped_late_records += step.result.dropped_late_records;
   status.waiting_keys = step.result.waiting_keys;
-  status.waiting_since_ms = step.result.waiting_since_ms;
-  status.watermark_ms = step.result.watermark_ms.value_or(-1);
+  status.waiting_since_ms = to_ms(step.result.waiting_since).value_or(-1);
+  status.watermark_ms = to_ms(step.result.watermark).value_or(-1);
   status.store_bytes = step.result.store_bytes;
 }
 

@@ -1,5 +1,7 @@
 #include "runtime/worker/instance/work_list.hpp"
 
+#include "runtime/worker/time/invariants.hpp"
+
 #include <algorithm>
 
 namespace troupe::worker {
@@ -10,16 +12,18 @@ void work_list::add(std::vector<client::acquired_record> records) {
   std::ranges::move(records, std::back_inserter(waiting_));
 }
 
-const client::acquired_record& work_list::begin(std::int64_t now_ms) {
-  began_ms_ = now_ms;
+const client::acquired_record& work_list::begin(steady_instant now) {
+  CHECK_INSTANCE(!current_ && has_waiting(), "a queue handles one acquired record at a time");
+  began_ = now;
   current_ = std::move(waiting_.front());
   waiting_.pop_front();
   return *current_;
 }
 
-std::uint64_t work_list::end(acknowledge_type type, std::int64_t now_ms) {
+std::uint64_t work_list::end(acknowledge_type type, steady_instant now) {
+  CHECK_INSTANCE(current_.has_value(), "only a record that has begun ends");
   ++calls_;
-  busy_ms_ += now_ms - began_ms_;
+  busy_ms_ += now - began_;
   auto id = current_->id;
   handled_.emplace(id, verdict{*std::exchange(current_, {}), type});
   return id;

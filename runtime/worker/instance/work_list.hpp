@@ -3,6 +3,8 @@
 //     waiting -> current -> handled -> (flushed, outputs written) -> acknowledged
 #pragma once
 
+#include "runtime/worker/time/clocks.hpp"
+
 #include <troupe/share_types.hpp>
 
 #include <deque>
@@ -32,9 +34,9 @@ public:
   bool has_handled() const { return !handled_.empty(); }
 
   /// Makes the first waiting record the current one.
-  const client::acquired_record& begin(std::int64_t now_ms);
+  const client::acquired_record& begin(steady_instant now);
   /// The handler has returned. Returns the record's id.
-  std::uint64_t end(client::acknowledge_type type, std::int64_t now_ms);
+  std::uint64_t end(client::acknowledge_type type, steady_instant now);
   /// The handler has failed. The current record, if any, gets `type` at once; without a type it waits again.
   void failed(std::optional<client::acknowledge_type> type);
   /// The input is released, or handled again if its own output was not at fault.
@@ -60,7 +62,7 @@ private:
   std::map<std::uint64_t, verdict> handled_;
   std::vector<verdict> verdicts_;
   std::int64_t batch_size_ = 1;
-  std::int64_t began_ms_ = 0;
+  steady_instant began_;
   // Since next_batch_size().
   std::int64_t calls_ = 0;
   std::int64_t busy_ms_ = 0;

@@ -3,6 +3,7 @@
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/placement/homes.hpp"
+#include "runtime/worker/time/invariants.hpp"
 
 namespace troupe::worker {
 
@@ -13,6 +14,7 @@ constexpr std::size_t lane_max_bytes = 4 << 20;
 constexpr std::size_t all_lanes_bytes = 16 << 20;
 /// While its own lane is behind, an instance reads ahead for at most this long, with pauses of the same length.
 constexpr std::int64_t look_ahead_ms = 500;
+constexpr event_instant before_all_records = event_epoch - 1;
 
 bool is_in_input_lane(std::int64_t id, partition_id partition, const client::received_record& record) {
   auto is_forwarded = true;
@@ -27,7 +29,7 @@ bool is_in_input_lane(std::int64_t id, partition_id partition, const client::rec
 
 input_lane::item lane_item_of(const lane_settings& settings, const client::received_record& record) {
   input_lane::item item{record.offset.value(),
-                        record.timestamp.value(),
+                        event_instant{record.timestamp.value()},
                         {.lane = 0,
                          .input = settings.rank,
                          .partition = settings.input.partition.value(),
@@ -74,33 +76,35 @@ void input_lane::add(const client::record_batch& batch, const client::record_bat
     pieces_.push_back({batch, at});
     pinned_bytes_ += batch.size_bytes();
   }
+  CHECK_INSTANCE(!pieces_.empty(), "an item that continues a batch follows one that is not taken");
   ++pieces_.back().items;
   items_.push_back(next);
   if (is_timed)
-    add_time(next.time_ms);
+    add_time(next.time);
 }
 
 /// Neither an ask's clock nor one wrong time holds up the records behind it until the other lanes have passed them.
-void input_lane::add_time(std::int64_t time_ms) {
+void input_lane::add_time(std::optional<event_instant> given) {
   if (timed_ == items_.size())
     return;
+  const auto time = given.value_or(before_all_records);
   auto at = items_.begin() + static_cast<std::ptrdiff_t>(timed_);
   auto earlier = timed_++ - taken_;
-  at->time_ms = at->origin.lane == unordered_lane ? -1 : time_ms;
-  if (at->time_ms < 0 || at->is_ask)
+  at->time = at->origin.lane == unordered_lane ? before_all_records : time;
+  if (at->time < event_epoch || at->is_ask)
     return;
   if (at->is_interleaved) {
-    for (; earlier > 0 && ((--at)->time_ms > time_ms || at->is_ask); --earlier)
-      at->time_ms = std::min(at->time_ms, time_ms);
+    for (; earlier > 0 && ((--at)->time > time || at->is_ask); --earlier)
+      at->time = std::min(at->time, time);
     return;
   }
   for (; earlier > 0 && (--at)->is_ask; --earlier)
-    at->time_ms = std::min(at->time_ms, time_ms);
+    at->time = std::min(at->time, time);
   if (earlier == 0)
     return;
-  if (at->time_ms > time_ms && at->time_ms - time_ms > event_time_leap_ms && time_ms >= second_last_ms_)
-    at->time_ms = time_ms;
-  second_last_ms_ = at->time_ms;
+  if (at->time > time && at->time - time > event_time_leap_ms && time >= second_last_)
+    at->time = time;
+  second_last_ = at->time;
 }
 
 std::vector<input_slice> input_lane::untimed() const {
@@ -118,6 +122,7 @@ std::vector<input_slice> input_lane::untimed() const {
 }
 
 input_slice input_lane::take(std::size_t count) {
+  CHECK_INSTANCE(!pieces_.empty() && count > 0 && count <= pieces_.front().items, "a slice is part of one batch");
   auto& first = pieces_.front();
   auto slice = slice_from(first.batch, first.head, items_[taken_].offset);
   taken_ += count;
@@ -132,8 +137,9 @@ input_slice input_lane::take(std::size_t count) {
 
 /// Offsets start again after a truncation.
 void input_lane::handled(offset next) {
-  for (std::int64_t last = -1; taken_ > 0 && items_.front().offset < next.value() && items_.front().offset > last;
-       --taken_, --timed_) {
+  CHECK_INSTANCE(taken_ <= timed_ && timed_ <= items_.size(), "the taken items are among the timed ones");
+  for (std::optional<std::int64_t> last;
+       taken_ > 0 && items_.front().offset < next.value() && items_.front().offset > last; --taken_, --timed_) {
     last = items_.front().offset;
     items_.pop_front();
   }
@@ -164,13 +170,13 @@ void input_lanes::resume(const client::group_offset& committed) {
     lane.read = front_;
 }
 
-void input_lanes::set_limit(offset limit, bool is_first_stage) {
+void input_lanes::set_limit(std::optional<offset> limit, bool is_first_stage) {
   limit_ = limit;
   if (!has_forwarding_lane() || position().next < front_)
     return;
   lanes_.back().id = settings_.forwarding_lane;
   for (const auto& [id, next] : committed_lanes_)
-    if (is_first_stage && id % 2 == 1 && next == limit.value())
+    if (is_first_stage && id % 2 == 1 && offset{next} == limit)
       lanes_.back().id = id;
   lanes_.front().id = lanes_.back().id - 1;
 }
@@ -200,7 +206,7 @@ void input_lanes::add(const client::record_batch& batch) {
                         && (!is_full(lane) || reader_state_ == reader_state::paused || is_forwarding(lane)
                             || settings_.forwarding_lane == 0);
   const input_lane* previous = nullptr;
-  for (auto at = batch.begin(), end = batch.end(); at != end && at->offset < limit_; ++at) {
+  for (auto at = batch.begin(), end = batch.end(); at != end && !is_reached(limit_, at->offset); ++at) {
     auto item = lane_item_of(settings_, *at);
     item.is_interleaved = interleaved_.contains(item.origin.input);
     auto& lane = lane_of(*at, item.origin);
@@ -225,12 +231,13 @@ void input_lanes::add_end(offset next) {
 }
 
 void input_lanes::move_reader(offset next) {
+  const auto readable = std::min(next, limit_.value_or(next));
   for (auto& lane : lanes_)
     if (lane.is_receiving)
-      lane.read = std::max(lane.read, std::min(next, limit_));
+      lane.read = std::max(lane.read, readable);
   if (reader_ <= front_)
-    front_ = std::max(front_, std::min(next, limit_));
-  if (front_ >= limit_)
+    front_ = std::max(front_, readable);
+  if (is_reached(limit_, front_))
     first_end_ = first_end_.value_or(front_);
   reader_ = next;
   has_read_ = true;
@@ -249,12 +256,14 @@ void input_lanes::truncate(offset next) {
 
 // --- progress ---
 
-bool input_lanes::has_heads(offset end) const {
-  end = std::min(end, limit_);
-  if (settings_.is_repartition && settings_.forwarding_lane != 0 && front_ < end) // it may have further lanes
+bool input_lanes::has_heads(std::optional<offset> end) const {
+  end = earlier_of(end, limit_);
+  if (settings_.is_repartition && settings_.forwarding_lane != 0
+      && !is_reached(end, front_)) // it may have further lanes
     return false;
   return std::ranges::all_of(lanes_, [&](const auto& lane) {
-    return (lane.is_interleaved() ? is_full(lane, 2) : lane.size() > 0) || lane.read >= end || is_forwarding(lane);
+    return (lane.is_interleaved() ? is_full(lane, 2) : lane.size() > 0) || is_reached(end, lane.read)
+           || is_forwarding(lane);
   });
 }
 
@@ -283,11 +292,12 @@ bool input_lanes::is_full(const input_lane& lane, std::size_t factor) const {
 }
 
 bool input_lanes::can_extend_front() const {
-  return front_ < limit_ && (!is_full(lanes_.back()) || (settings_.is_repartition && settings_.forwarding_lane != 0));
+  return !is_reached(limit_, front_)
+         && (!is_full(lanes_.back()) || (settings_.is_repartition && settings_.forwarding_lane != 0));
 }
 
-std::optional<offset> input_lanes::next_to_read(std::int64_t now_ms, bool is_awaited) {
-  is_looking_ahead_ &= now_ms < look_ahead_until_ms_ && can_extend_front();
+std::optional<offset> input_lanes::next_to_read(steady_instant now, bool is_awaited) {
+  is_looking_ahead_ &= now < look_ahead_until_ && can_extend_front();
   if (is_looking_ahead_)
     return front_;
   if (const auto& lane = lanes_[refilled_]; lane.read < front_ && lane.read == reader_ && !is_full(lane))
@@ -306,21 +316,21 @@ std::optional<offset> input_lanes::next_to_read(std::int64_t now_ms, bool is_awa
     return first;
   if (!is_congested || is_awaited)
     return front_;
-  if (!has_forwarding_lane() || now_ms < look_ahead_until_ms_ + look_ahead_ms)
+  if (!has_forwarding_lane() || (look_ahead_until_ && now < *look_ahead_until_ + look_ahead_ms))
     return std::nullopt;
   if (reader_ != front_ || !is_at_end_) { // otherwise no end would arrive to stop it
     is_looking_ahead_ = true;
-    look_ahead_until_ms_ = now_ms + look_ahead_ms;
+    look_ahead_until_ = now + look_ahead_ms;
   }
   return front_;
 }
 
 /// The batches in flight must arrive before a seek, because a batch does not say whether it follows the previous one.
-std::optional<flow_change> input_lanes::regulate(std::int64_t now_ms, bool is_awaited) {
+std::optional<flow_change> input_lanes::regulate(steady_instant now, bool is_awaited) {
   using enum reader_state;
   if (!has_read_ || reader_state_ == draining)
     return std::nullopt;
-  const auto next = next_to_read(now_ms, is_awaited);
+  const auto next = next_to_read(now, is_awaited);
   if (next ? next == reader_ && reader_state_ == reading : reader_state_ != reading)
     return std::nullopt;
   flow_change change{settings_.input, true};
@@ -337,10 +347,11 @@ std::optional<flow_change> input_lanes::regulate(std::int64_t now_ms, bool is_aw
   return change;
 }
 
-std::optional<std::int64_t> input_lanes::due_at_ms() const {
+std::optional<steady_instant> input_lanes::due_at() const {
   const auto is_resting = reader_state_ == reader_state::paused || reader_state_ == reader_state::drained;
-  return is_resting && has_forwarding_lane() && can_extend_front() ? std::optional{look_ahead_until_ms_ + look_ahead_ms}
-                                                                   : std::nullopt;
+  if (!is_resting || !look_ahead_until_ || !can_extend_front())
+    return std::nullopt;
+  return *look_ahead_until_ + look_ahead_ms;
 }
 
 } // namespace troupe::worker

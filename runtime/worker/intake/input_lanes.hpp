@@ -9,6 +9,7 @@
 
 #include "runtime/worker/intake/input_slice.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
+#include "runtime/worker/time/clocks.hpp"
 
 #include <deque>
 
@@ -41,7 +42,7 @@ class input_lane {
 public:
   struct item {
     std::int64_t offset = 0;
-    std::int64_t time_ms = 0; ///< by which it is merged
+    event_instant time{}; ///< by which it is merged; before the epoch if it goes first
     record_origin origin{};
     bool is_ask = false;
     bool is_awaited = false;     ///< by a caller
@@ -74,8 +75,8 @@ public:
   /// Whether its next records may hide earlier ones. Each then counts as early as the earliest one behind it.
   bool is_interleaved() const { return !items_.empty() && items_.back().is_interleaved; }
   std::vector<input_slice> untimed() const;
-  /// For the first item that has none. A negative one lets it go first.
-  void add_time(std::int64_t time_ms);
+  /// For the first item that has none. Without a time, it goes first.
+  void add_time(std::optional<event_instant> given);
 
   std::int64_t id;
   offset read;               ///< it has got all its records before this offset
@@ -93,7 +94,7 @@ private:
   std::size_t taken_ = 0;
   std::size_t timed_ = 0;
   std::size_t pinned_bytes_ = 0;
-  std::int64_t second_last_ms_ = 0; ///< of the timed items
+  event_instant second_last_ = event_epoch; ///< of the timed items
 };
 
 class input_lanes {
@@ -109,7 +110,7 @@ public:
   void set_interleaved(std::set<std::uint8_t> ranks) { interleaved_ = std::move(ranks); }
   void resume(const client::group_offset& committed);
   /// The partition seems to end at a cut of a rescale. Up to that of the first stage, it is divided as before.
-  void set_limit(offset limit, bool is_first_stage);
+  void set_limit(std::optional<offset> limit, bool is_first_stage);
   void add(const client::record_batch& batch);
   void add_end(offset next);
   /// The reader has gone back to `next`.
@@ -119,19 +120,19 @@ public:
   offset front() const noexcept { return front_; }
   /// Whether each lane that is not forwarded has a record waiting, or has none before `end`. An interleaved one must
   /// be half full instead.
-  bool has_heads(offset end) const;
+  bool has_heads(std::optional<offset> end) const;
   bool has_read() const noexcept { return has_read_; }
   /// Whether the reader has found nothing after front().
-  bool is_at_end() const noexcept { return is_at_end_ || front_ >= limit_; }
+  bool is_at_end() const noexcept { return is_at_end_ || is_reached(limit_, front_); }
   bool has_caught_up_once() const { return first_end_ && position().next >= *first_end_; }
   client::group_offset position() const;
   /// To commit with the offset `next`.
   lane_offsets lanes_ahead_of(offset next) const;
 
   /// What the reader should do, if that has changed. With `is_awaited`, the intake cannot go on for now.
-  std::optional<flow_change> regulate(std::int64_t now_ms, bool is_awaited);
+  std::optional<flow_change> regulate(steady_instant now, bool is_awaited);
   /// When to call regulate() again.
-  std::optional<std::int64_t> due_at_ms() const;
+  std::optional<steady_instant> due_at() const;
   /// After a flow_change that needs a confirmation.
   void confirm_pause() { reader_state_ = reader_state::drained; }
 
@@ -145,7 +146,7 @@ private:
   bool is_handled(const client::received_record& record) const;
   input_lane& lane_of(const client::received_record& record, const record_origin& origin);
   void move_reader(offset next);
-  std::optional<offset> next_to_read(std::int64_t now_ms, bool is_awaited);
+  std::optional<offset> next_to_read(steady_instant now, bool is_awaited);
 
   lane_settings settings_;
   std::deque<input_lane> lanes_;
@@ -154,11 +155,11 @@ private:
   client::group_offset batch_end_; ///< of the latest batch, for its leader epoch
   offset front_{0};
   offset reader_{0}; ///< where its next batch begins
-  offset limit_{INT64_MAX};
+  std::optional<offset> limit_;
   std::optional<offset> first_end_;
   reader_state reader_state_ = reader_state::reading;
-  std::size_t refilled_ = 0; ///< the lane for which the reader has last gone back
-  std::int64_t look_ahead_until_ms_ = INT64_MIN;
+  std::size_t refilled_ = 0;                       ///< the lane for which the reader has last gone back
+  std::optional<steady_instant> look_ahead_until_; ///< of the latest time that it has read ahead
   bool is_looking_ahead_ = false;
   bool is_at_end_ = false;
   bool has_read_ = false;

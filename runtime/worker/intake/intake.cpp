@@ -1,5 +1,7 @@
 #include "runtime/worker/intake/intake.hpp"
 
+#include "runtime/worker/time/invariants.hpp"
+
 #include <tuple>
 
 namespace troupe::worker {
@@ -14,21 +16,10 @@ constexpr std::int64_t overtaking_max_ms = 1'000;
 bool goes_before(const input_lane::item& a, const input_lane::item& b) {
   if (a.origin.input == b.origin.input && a.origin.partition == b.origin.partition)
     return a.origin.offset < b.origin.offset;
-  return std::tie(a.time_ms, a.origin.input, a.origin.partition)
-         < std::tie(b.time_ms, b.origin.input, b.origin.partition);
+  return std::tie(a.time, a.origin.input, a.origin.partition) < std::tie(b.time, b.origin.input, b.origin.partition);
 }
 
 } // namespace
-
-intake_settings merging(const std::vector<client::named_partition>& inputs) {
-  intake_settings settings;
-  for (std::uint8_t rank = 0; const auto& input : inputs) {
-    if (!settings.partitions.empty() && settings.partitions.back().input.topic != input.topic)
-      ++rank;
-    settings.partitions.push_back({.input = input, .rank = rank, .partitions = inputs.size()});
-  }
-  return settings;
-}
 
 intake::intake(const intake_settings& settings)
     : merges_(settings.merges), needs_rounds_(settings.needs_rounds), awaits_upstream_(settings.awaits_upstream),
@@ -54,7 +45,7 @@ void intake::for_each_head(const Visit& visit) const {
 
 input_lanes& intake::note_delivery(const client::named_partition& input) {
   const auto index = index_of_.at(input);
-  silent_since_ms_.erase(index);
+  silent_since_.erase(index);
   overdue_.erase(index);
   return partitions_[index];
 }
@@ -81,10 +72,10 @@ bool intake::is_empty() const {
 
 // --- the next records ---
 
-std::optional<input_slice> intake::take(std::int64_t now_ms) {
+std::optional<input_slice> intake::take(steady_instant now) {
   if (std::exchange(has_forwarded_, false))
-    forwarded_ms_ = now_ms;
-  if (is_forwarding_ && now_ms - forwarded_ms_ >= forwarding_memory_ms && is_empty())
+    forwarded_ = now;
+  if (is_forwarding_ && now - forwarded_ >= forwarding_memory_ms && is_empty())
     is_forwarding_ = false;
   awaited_.reset();
   untimed_.reset();
@@ -94,11 +85,11 @@ std::optional<input_slice> intake::take(std::int64_t now_ms) {
   is_waiting_ = next.first && !untimed_;
   if (!is_waiting_ || being_timed_)
     return std::nullopt;
-  const auto* within = needs_round(*next.first) ? find_barrier(next, now_ms) : nullptr;
+  const auto* within = needs_round(*next.first) ? find_barrier(next, now) : nullptr;
   if (within == nullptr && needs_round(*next.first))
-    return awaits_upstream_ ? take_ask(now_ms) : std::nullopt;
-  asks_go_at_ms_.reset();
-  if (!has_all_heads(within, now_ms))
+    return awaits_upstream_ ? take_ask(now) : std::nullopt;
+  asks_go_at_.reset();
+  if (!has_all_heads(within, now))
     return std::nullopt;
   is_waiting_ = false;
   if (peers_ == peer_wait::from_start)
@@ -106,11 +97,11 @@ std::optional<input_slice> intake::take(std::int64_t now_ms) {
   return cut(next, within);
 }
 
-std::optional<input_slice> intake::take_ask(std::int64_t now_ms) {
-  asks_go_at_ms_ = asks_go_at_ms_.value_or(now_ms + overtaking_max_ms);
+std::optional<input_slice> intake::take_ask(steady_instant now) {
+  asks_go_at_ = asks_go_at_.value_or(now + overtaking_max_ms);
   std::optional<lane_address> found;
   for_each_head([&](lane_address at, const input_lane& lane) { found = lane[0].is_ask ? at : found; });
-  if (!found || now_ms < *asks_go_at_ms_)
+  if (!found || now < *asks_go_at_)
     return std::nullopt;
   auto slice = lane_at(*found).take(1);
   slice.lane = *found;
@@ -133,15 +124,14 @@ intake::contest intake::compare(const barrier* within) const {
 }
 
 /// A busy lane with older times always has a record that awaits its round, which must not starve the other lanes.
-const intake::barrier* intake::find_barrier(contest& next, std::int64_t now_ms) {
+const intake::barrier* intake::find_barrier(contest& next, steady_instant now) {
   for (const auto& one : barriers_)
     if (is_covered(one.round, *next.first, lane_at(*next.first)[0]))
       return &one;
   for (const auto& one : barriers_)
     if (const auto earlier = compare(&one); earlier.first) {
       const auto& head = lane_at(*earlier.first)[0];
-      if (is_covered(one.round, *earlier.first, head)
-          && (head.is_awaited || now_ms - one.added_ms >= overtaking_max_ms)) {
+      if (is_covered(one.round, *earlier.first, head) && (head.is_awaited || now - one.added >= overtaking_max_ms)) {
         next = earlier;
         return &one;
       }
@@ -150,15 +140,19 @@ const intake::barrier* intake::find_barrier(contest& next, std::int64_t now_ms) 
 }
 
 /// A reader that is at its end before that of a barrier waits for an open transaction, which has a timeout of its own.
-bool intake::has_all_heads(const barrier* within, std::int64_t now_ms) {
+bool intake::has_all_heads(const barrier* within, steady_instant now) {
   for (std::size_t index = 0; index < partitions_.size(); ++index) {
     const auto& one = partitions_[index];
     if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0 && !one.lanes().front().is_interleaved())
       continue;
-    const auto known_end = merges_ && !one.is_at_end() ? offset{INT64_MAX} : one.front();
-    if (one.has_heads(within != nullptr ? within->ends[index] : known_end) || overdue_.contains(index))
+    std::optional<offset> end;
+    if (within != nullptr)
+      end = within->ends[index];
+    else if (!merges_ || one.is_at_end())
+      end = one.front();
+    if (one.has_heads(end) || overdue_.contains(index))
       continue;
-    if (one.is_at_end() || now_ms < silent_since_ms_.try_emplace(index, now_ms).first->second + merge_patience_ms) {
+    if (one.is_at_end() || now < silent_since_.try_emplace(index, now).first->second + merge_patience_ms) {
       awaited_ = index;
     } else {
       overdue_.insert(index);
@@ -170,11 +164,11 @@ bool intake::has_all_heads(const barrier* within, std::int64_t now_ms) {
 
 input_slice intake::cut(const contest& next, const barrier* within) {
   auto& lane = lane_at(*next.first);
-  const auto end = within != nullptr ? within->round.covers[next.first->partition].value() : INT64_MAX;
+  const auto end = within != nullptr ? std::optional{within->round.covers[next.first->partition]} : std::nullopt;
   std::size_t count = 1;
   for (; count < lane.size(); ++count)
     if (const auto& item = lane[count];
-        !item.is_adjacent || item.offset >= end
+        !item.is_adjacent || is_reached(end, offset{item.offset})
         || (next.second != nullptr && !(lane.is_timed(count) && goes_before(item, *next.second))))
       break;
   auto slice = lane.take(count);
@@ -198,10 +192,10 @@ std::vector<input_slice> intake::take_untimed() {
   return slices;
 }
 
-void intake::add_times(const std::vector<std::int64_t>& times_ms) {
+void intake::add_times(const std::vector<std::optional<event_instant>>& times) {
   if (const auto lane = std::exchange(being_timed_, {}))
-    for (const auto time_ms : times_ms)
-      lane_at(*lane).add_time(time_ms);
+    for (const auto time : times)
+      lane_at(*lane).add_time(time);
 }
 
 // --- rounds ---
@@ -246,7 +240,8 @@ intake_round intake::begin_round() {
   return last_round_;
 }
 
-void intake::add_barrier(intake_round round, const partition_offsets& ends, std::int64_t now_ms) {
+void intake::add_barrier(intake_round round, const partition_offsets& ends, steady_instant now) {
+  CHECK_INSTANCE(round.covers.size() == partitions_.size(), "a round comes from begin_round()");
   std::erase_if(barriers_, [this](const barrier& one) {
     auto is_used = false;
     for_each_head([&](lane_address at, const input_lane& lane) { is_used |= is_covered(one.round, at, lane[0]); });
@@ -254,7 +249,7 @@ void intake::add_barrier(intake_round round, const partition_offsets& ends, std:
   });
   if (barriers_.size() == barriers_max)
     barriers_.pop_back();
-  auto& added = barriers_.emplace_back(barrier{std::move(round), {}, now_ms});
+  auto& added = barriers_.emplace_back(barrier{std::move(round), {}, now});
   for (const auto& one : partitions_)
     added.ends.push_back(ends.contains(one.settings().input) ? ends.at(one.settings().input) : offset{0});
 }
@@ -275,23 +270,24 @@ bool intake::is_urgent() const {
 }
 
 /// A round may wait for what this instance has yet to forward, and a barrier for the end of the repartition partition.
-std::vector<flow_change> intake::regulate(std::int64_t now_ms) {
+std::vector<flow_change> intake::regulate(steady_instant now) {
   std::vector<flow_change> changes;
   for (auto& one : partitions_)
     if (auto change =
-            one.regulate(now_ms, is_waiting_ && (!awaited_ || (awaited() == &one && one.settings().is_repartition))))
+            one.regulate(now, is_waiting_ && (!awaited_ || (awaited() == &one && one.settings().is_repartition))))
       changes.push_back(std::move(*change));
   return changes;
 }
 
-std::optional<std::int64_t> intake::due_at_ms() const {
-  auto due_ms =
-      awaited_ && silent_since_ms_.contains(*awaited_) ? silent_since_ms_.at(*awaited_) + merge_patience_ms : INT64_MAX;
-  if (asks_go_at_ms_ && is_urgent())
-    due_ms = std::min(due_ms, *asks_go_at_ms_);
+std::optional<steady_instant> intake::due_at() const {
+  std::optional<steady_instant> due;
+  if (awaited_ && silent_since_.contains(*awaited_))
+    due = silent_since_.at(*awaited_) + merge_patience_ms;
+  if (asks_go_at_ && is_urgent())
+    due = earlier_of(due, asks_go_at_);
   for (const auto& one : partitions_)
-    due_ms = std::min(due_ms, one.due_at_ms().value_or(INT64_MAX));
-  return due_ms < INT64_MAX ? std::optional{due_ms} : std::nullopt;
+    due = earlier_of(due, one.due_at());
+  return due;
 }
 
 } // namespace troupe::worker

@@ -34,9 +34,6 @@ struct intake_settings {
   bool awaits_upstream = false; ///< its rounds do, so an ask does not wait long for them
 };
 
-/// Merges these partitions by timestamp, without rounds.
-intake_settings merging(const std::vector<client::named_partition>& inputs);
-
 struct intake_round {
   std::vector<offset> covers{}; ///< for each partition: the records before this offset had entered when it began
   bool awaits_peers = false;
@@ -53,7 +50,7 @@ public:
   void truncate(const client::named_partition& input, offset next);
 
   /// The records to handle next; nothing if there are none, or if they have to wait.
-  std::optional<input_slice> take(std::int64_t now_ms);
+  std::optional<input_slice> take(steady_instant now);
   /// The records to forward next. They wait for nothing.
   std::optional<input_slice> take_forwarded();
   /// The taken records of the lane are handled up to `next`.
@@ -63,7 +60,7 @@ public:
   /// The records of one lane for whose time_of() take() waits.
   std::vector<input_slice> take_untimed();
   /// For the first of those.
-  void add_times(const std::vector<std::int64_t>& times_ms);
+  void add_times(const std::vector<std::optional<event_instant>>& times);
 
   // --- rounds ---
 
@@ -75,7 +72,7 @@ public:
   bool wants_round() const;
   intake_round begin_round();
   /// `ends` lacks the partitions that are unavailable.
-  void add_barrier(intake_round round, const partition_offsets& ends, std::int64_t now_ms);
+  void add_barrier(intake_round round, const partition_offsets& ends, steady_instant now);
   /// The rounds so far do not count, because they did not see all input.
   void forget_rounds();
 
@@ -90,15 +87,15 @@ public:
   bool has_overdue() const { return !overdue_.empty(); }
   /// The partitions that have become so.
   std::vector<client::named_partition> take_overdue() { return std::exchange(newly_overdue_, {}); }
-  std::vector<flow_change> regulate(std::int64_t now_ms);
+  std::vector<flow_change> regulate(steady_instant now);
   /// When take() or regulate() may have a new result without an event.
-  std::optional<std::int64_t> due_at_ms() const;
+  std::optional<steady_instant> due_at() const;
 
 private:
   struct barrier {
     intake_round round;
     std::vector<offset> ends;
-    std::int64_t added_ms = 0;
+    steady_instant added;
   };
   /// The lanes with the two earliest records.
   struct contest {
@@ -114,9 +111,9 @@ private:
   bool needs_round(lane_address lane) const { return needs_rounds_ || awaits_peers(lane); }
   bool is_covered(const intake_round& round, lane_address lane, const input_lane::item& item) const;
   contest compare(const barrier* within) const;
-  const barrier* find_barrier(contest& next, std::int64_t now_ms);
-  std::optional<input_slice> take_ask(std::int64_t now_ms);
-  bool has_all_heads(const barrier* within, std::int64_t now_ms);
+  const barrier* find_barrier(contest& next, steady_instant now);
+  std::optional<input_slice> take_ask(steady_instant now);
+  bool has_all_heads(const barrier* within, steady_instant now);
   input_slice cut(const contest& next, const barrier* within);
   input_lanes& note_delivery(const client::named_partition& input);
 
@@ -125,9 +122,9 @@ private:
   const bool merges_;
   const bool needs_rounds_;
   const bool awaits_upstream_;
-  std::optional<std::int64_t> asks_go_at_ms_; ///< while the next record waits for its round
+  std::optional<steady_instant> asks_go_at_; ///< while the next record waits for its round
   peer_wait peers_;
-  std::int64_t forwarded_ms_ = 0;
+  steady_instant forwarded_;
   bool is_forwarding_ = false;
   bool has_forwarded_ = false; ///< since the last take()
   std::size_t forwarding_turn_ = 0;
@@ -137,7 +134,7 @@ private:
   std::optional<lane_address> being_timed_;
   bool is_waiting_ = false;
   std::optional<std::size_t> awaited_;
-  std::map<std::size_t, std::int64_t> silent_since_ms_;
+  std::map<std::size_t, steady_instant> silent_since_;
   std::set<std::size_t> overdue_;
   std::vector<client::named_partition> newly_overdue_;
 };

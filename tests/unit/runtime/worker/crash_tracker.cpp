@@ -22,7 +22,7 @@ CAF_TEST(a healthy instance commits no word once it has caught up) {
   tracker.begin_probation({input});
   CAF_CHECK(tracker.take_change());
   CAF_CHECK_EQUAL(to_metadata(tracker.mark(input, offset{0})), " starts=1 epoch=4");
-  CAF_CHECK(tracker.judge(input, 0).records_max == UINT64_MAX);
+  CAF_CHECK(!tracker.judge(input, 0).records_max);
   tracker.running_for(1);
   CAF_CHECK(!tracker.take_change());
   tracker.reached_end(input);
@@ -88,10 +88,10 @@ CAF_TEST(ends without a signal are narrowed down to one record) {
         auto verdict = stored.judge(input, next);
         if (verdict.is_alone)
           stored.try_alone(input, next);
-        if (verdict.records_max > static_cast<std::uint64_t>(poison - next))
+        if (!verdict.records_max || verdict.records_max > static_cast<std::uint64_t>(poison - next))
           break;
-        stored.survived(verdict.records_max);
-        next += static_cast<std::int64_t>(verdict.records_max);
+        stored.survived(*verdict.records_max);
+        next += static_cast<std::int64_t>(*verdict.records_max);
       }
     }
   }

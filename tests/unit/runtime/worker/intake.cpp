@@ -3,9 +3,9 @@
 
 #include "runtime/base/random.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
-#include "runtime/worker/intake/intake.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/support/seeds.hpp"
+#include "tests/unit/runtime/worker/intake_fixture.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;
@@ -92,12 +92,13 @@ struct backlog_run {
     deliver(random.below(2));
     if (random.one_in(10) && lanes->wants_round())
       lanes->add_barrier(lanes->begin_round(),
-                         {{names[0], offset{std::ssize(logs[0])}}, {names[1], offset{std::ssize(logs[1])}}}, now_ms);
+                         {{names[0], offset{std::ssize(logs[0])}}, {names[1], offset{std::ssize(logs[1])}}},
+                         steady_instant{now_ms});
     if (random.one_in(2))
-      handle(*lanes, lanes->take(now_ms), handled);
+      handle(*lanes, lanes->take(steady_instant{now_ms}), handled);
     if (random.one_in(4))
       handle(*lanes, lanes->take_forwarded(), forwarded);
-    for (const auto& change : lanes->regulate(now_ms)) {
+    for (const auto& change : lanes->regulate(steady_instant{now_ms})) {
       auto& one = readers[change.input == names[0] ? 0 : 1];
       one = {change.next.value_or(offset{one.next}).value(), one.is_paused ? one.in_flight : random.below(3),
              change.is_paused, change.needs_confirmation};
@@ -127,17 +128,17 @@ CAF_TEST(no record overtakes an earlier one that an interleaved input has furthe
       logs.at(static_cast<std::size_t>(time_ms % 2)).push_back(record_at(time_ms));
     for (auto& one : logs[0])
       std::swap(one, logs[0][random.below(logs[0].size())]);
-    intake lanes{merging({names.begin(), names.end()})};
+    intake lanes{test::merging({names.begin(), names.end()})};
     lanes.partition(names[0]).set_interleaved({0});
     lanes.add(batch_of(1, 0, logs[1]));
     lanes.add_end(names[1], offset{20});
     for (std::int64_t next = 0; const auto& one : logs[0]) {
       lanes.add(batch_of(0, next++, {one}));
-      CAF_CHECK(!lanes.take(0));
+      CAF_CHECK(!lanes.take(steady_instant{0}));
     }
     lanes.add_end(names[0], offset{20});
     std::vector<std::int64_t> times;
-    while (const auto slice = lanes.take(0))
+    while (const auto slice = lanes.take(steady_instant{0}))
       handle(lanes, slice, times);
     CAF_REQUIRE_EQUAL(times.size(), 40U);
     for (auto at = times.begin(); at != times.end(); ++at)
@@ -157,26 +158,27 @@ CAF_TEST(a backlog is handled once and in order in bounded memory through restar
 }
 
 CAF_TEST(one wrong time does not hold up its lane) {
-  intake lanes{merging({names.begin(), names.end()})};
+  intake lanes{test::merging({names.begin(), names.end()})};
   lanes.add(batch_of(0, 0, {record_at(1), record_at(9'000'000), record_at(3)}));
   lanes.add(batch_of(1, 0, {record_at(2), record_at(4)}));
   lanes.add_end(names[0], offset{3});
   std::vector<std::int64_t> times;
-  while (const auto slice = lanes.take(0))
+  while (const auto slice = lanes.take(steady_instant{0}))
     handle(lanes, slice, times);
   CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 2, 9'000'000, 3, 4}));
 }
 
 CAF_TEST(a busy input with older times does not starve another) {
-  auto settings = merging({names.begin(), names.end()});
+  auto settings = test::merging({names.begin(), names.end()});
   settings.needs_rounds = true;
   intake lanes{settings};
   lanes.add(batch_of(1, 0, {record_at(1'000)}));
   std::vector<std::int64_t> times;
   for (std::int64_t next = 0; next < 20; ++next) {
-    lanes.add_barrier(lanes.begin_round(), {{names[0], offset{next}}, {names[1], offset{1}}}, next * 100);
+    lanes.add_barrier(lanes.begin_round(), {{names[0], offset{next}}, {names[1], offset{1}}},
+                      steady_instant{next * 100});
     lanes.add(batch_of(0, next, {record_at(next)}));
-    while (const auto slice = lanes.take(next * 100))
+    while (const auto slice = lanes.take(steady_instant{next * 100}))
       handle(lanes, slice, times);
   }
   CAF_CHECK_EQUAL(times.at(10), 1'000);

@@ -1,7 +1,7 @@
 #define CAF_SUITE merged_inputs
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/intake/intake.hpp"
+#include "tests/unit/runtime/worker/intake_fixture.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;
@@ -19,7 +19,7 @@ client::record_batch batch_at(const client::named_partition& input, std::int64_t
 /// "t5 " for a record of the table with the timestamp 5.
 std::string drain(intake& merger, std::int64_t now_ms = 0) {
   std::string order;
-  while (auto slice = merger.take(now_ms)) {
+  while (auto slice = merger.take(steady_instant{now_ms})) {
     auto letter = slice->input.topic.substr(0, 1);
     for (auto at = slice->first; at != slice->records.end() && at->offset < slice->next; ++at)
       order += letter + std::to_string(at->timestamp.value()) + " ";
@@ -29,7 +29,7 @@ std::string drain(intake& merger, std::int64_t now_ms = 0) {
 }
 
 CAF_TEST(records go by timestamp and wait for an input that may have earlier ones) {
-  intake merger{merging({table, stream})};
+  intake merger{test::merging({table, stream})};
   merger.add(batch_at(stream, 0, {2, 3, 1, 9}));
   CAF_CHECK_EQUAL(drain(merger), "");
   merger.add(batch_at(table, 0, {1, 3, 4}));
@@ -39,14 +39,14 @@ CAF_TEST(records go by timestamp and wait for an input that may have earlier one
   merger.add(batch_at(stream, 4, {10}));
   merger.add_end(stream, offset{5});
   CAF_CHECK_EQUAL(drain(merger), "s10 ");
-  CAF_CHECK(!merger.due_at_ms());
+  CAF_CHECK(!merger.due_at());
 }
 
 CAF_TEST(a silent input is awaited once and only for a while) {
-  intake merger{merging({table, stream})};
+  intake merger{test::merging({table, stream})};
   merger.add(batch_at(stream, 0, {1}));
   CAF_CHECK_EQUAL(drain(merger, 5), "");
-  CAF_CHECK(merger.due_at_ms() == 5 + merge_patience_ms);
+  CAF_CHECK(merger.due_at() == steady_instant{5} + merge_patience_ms);
   CAF_CHECK_EQUAL(drain(merger, 5 + merge_patience_ms), "s1 ");
   CAF_CHECK(merger.take_overdue() == std::vector{table});
   merger.add(batch_at(stream, 1, {2}));
@@ -54,12 +54,12 @@ CAF_TEST(a silent input is awaited once and only for a while) {
 }
 
 CAF_TEST(an input that is ahead is paused) {
-  intake merger{merging({table, stream})};
+  intake merger{test::merging({table, stream})};
   merger.add(batch_at(stream, 0, {5}));
-  CAF_CHECK(merger.regulate(0).empty());
+  CAF_CHECK(merger.regulate(steady_instant{0}).empty());
   merger.add(batch_at(stream, 1, std::vector(100'000, 6)));
-  CAF_CHECK(merger.regulate(0).at(0).is_paused);
+  CAF_CHECK(merger.regulate(steady_instant{0}).at(0).is_paused);
   merger.add_end(table, offset{0});
   CAF_CHECK(drain(merger).starts_with("s5 s6 "));
-  CAF_CHECK(!merger.regulate(0).at(0).is_paused);
+  CAF_CHECK(!merger.regulate(steady_instant{0}).at(0).is_paused);
 }

@@ -32,7 +32,7 @@ struct scripted {
       step.cursor->advance();
     step.result.has_flush = has_flush;
     step.result.verdict = step.request.verdict;
-    machine.returned(std::exchange(step, {}), seen.now_ms);
+    machine.returned(std::exchange(step, {}), seen.now);
     return effects();
   }
 
@@ -47,7 +47,7 @@ struct scripted {
   }
 
   std::string after(std::int64_t time_ms) {
-    seen.now_ms += time_ms;
+    seen.now = seen.now + time_ms;
     return effects();
   }
 
@@ -125,7 +125,7 @@ struct running_queue : scripted<queue_machine> {
   }
 
   std::string receives_two() {
-    machine.acquired({step_delivery(0), step_delivery(1)}, seen.now_ms);
+    machine.acquired({step_delivery(0), step_delivery(1)}, seen.now);
     return effects();
   }
 };
@@ -135,7 +135,7 @@ struct running_queue : scripted<queue_machine> {
 CAF_TEST(a commit interrupts the step and waits for the flush and the writes) {
   running_instance run{true};
   CAF_CHECK_EQUAL(run.receives(0, 5), "records 0");
-  CAF_CHECK(run.machine.take_deadline_ms() == 100);
+  CAF_CHECK(run.machine.take_deadline() == steady_instant{100});
   CAF_CHECK_EQUAL(run.after(100), "interrupt");
   CAF_CHECK_EQUAL(run.returns(3), "flush");
   run.step.result.has_outputs = true;
@@ -270,7 +270,7 @@ CAF_TEST(a queue skips the records whose locks are lost) {
   auto is_lost = std::make_shared<std::atomic<bool>>(false);
   std::vector records{step_delivery(0), step_delivery(1), step_delivery(2)};
   records[0].lock_lost = records[1].lock_lost = is_lost;
-  run.machine.acquired(records, run.seen.now_ms);
+  run.machine.acquired(records, run.seen.now);
   CAF_CHECK_EQUAL(run.effects(), "records 0");
   *is_lost = true;
   CAF_CHECK_EQUAL(run.returns(1), "records 2");
@@ -286,7 +286,7 @@ CAF_TEST(a record that loses its lock gives up its trial) {
   scripted<queue_machine> run{settings, queue_settings{}};
   CAF_REQUIRE_EQUAL(run.effects(), "start");
   CAF_REQUIRE_EQUAL(run.returns(), "acquire 1");
-  run.machine.acquired({record}, run.seen.now_ms);
+  run.machine.acquired({record}, run.seen.now);
   CAF_CHECK_EQUAL(run.effects(), "");
   *is_lost = true;
   CAF_CHECK(settings.trials->update({}, 100) == trial_claim::waiting);

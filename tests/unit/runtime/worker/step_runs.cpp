@@ -102,7 +102,7 @@ private:
     const auto has_due_timer = random_.one_in(8);
     auto look = [&] {
       return now_.machine->advance(
-          {now_ms_, now_.has_handler, now_.writing.empty(), now_.writing.size() > 3, has_due_timer});
+          {clock_, now_.has_handler, now_.writing.empty(), now_.writing.size() > 3, has_due_timer});
     };
     for (auto effects = look(); !effects.empty(); effects = look())
       for (auto& one : effects)
@@ -164,7 +164,7 @@ private:
   void next_event() {
     auto choice = random_.below(6);
     if (choice == 0) {
-      now_ms_ += static_cast<std::int64_t>(random_.below(120));
+      clock_ = clock_ + static_cast<std::int64_t>(random_.below(120));
       now_.has_handler = true;
     } else if (choice == 1) {
       mode_ == run_mode::queue ? deliver() : fetch();
@@ -194,7 +194,7 @@ private:
     if (records.empty())
       return;
     now_.acquires = 0;
-    static_cast<queue_machine&>(*now_.machine).acquired(std::move(records), now_ms_);
+    static_cast<queue_machine&>(*now_.machine).acquired(std::move(records), clock_);
   }
 
   /// The commit is durable one event before the process learns of it.
@@ -215,7 +215,7 @@ private:
       cluster_.blamed.insert(failure.record_offset);
       now_.store.push_back(failure.record_offset); // the call is left half done
     }
-    now_.machine->lost(failure, now_ms_);
+    now_.machine->lost(failure, clock_);
   }
 
   void run_step(handler_step step) {
@@ -229,13 +229,13 @@ private:
     step.result.verdict = step.request.verdict;
     step.result.has_outputs = !now_.sent.empty();
     step.result.has_store_changes = mode_ == run_mode::instance && now_.store != cluster_.store;
-    now_.machine->returned(std::move(step), now_ms_);
+    now_.machine->returned(std::move(step), clock_);
   }
 
   void handle(handler_step& step) {
     for (auto& cursor = *step.cursor; !cursor.is_at_end(); cursor.advance(), ++step.result.handled) {
       auto record = cursor.position().next.value();
-      if (step.result.handled == step.request.records_max || record >= step.request.end_offset
+      if (step.result.handled == step.request.records_max || is_reached(step.request.end_offset, record)
           || (step.result.handled > 0 && random_.one_in(4)))
         return;
       if (step.request.dead_letters.contains(record)) {
@@ -261,7 +261,7 @@ private:
   step_settings settings_;
   model_cluster cluster_;
   model_process now_;
-  std::int64_t now_ms_ = 0;
+  steady_instant clock_;
 };
 
 } // namespace

@@ -12,8 +12,8 @@ struct busy_worker {
   void handle(int records, std::int64_t each_ms) {
     for (int i = 0; i < records; ++i) {
       work.add({{++last_id, 1, {}, {}}});
-      work.begin(0);
-      work.end(acknowledge_type::accept, each_ms);
+      work.begin({});
+      work.end(acknowledge_type::accept, worker::steady_instant{each_ms});
     }
   }
 
@@ -51,7 +51,7 @@ CAF_TEST(a rejected output costs only its own input a delivery) {
   CAF_CHECK_EQUAL(verdicts(), "");
   work.settle();
   CAF_CHECK_EQUAL(verdicts(), "-2+3");
-  CAF_CHECK_EQUAL(work.begin(0).id, 1u);
+  CAF_CHECK_EQUAL(work.begin({}).id, 1u);
 }
 
 CAF_TEST(only first deliveries are released unseen) {
@@ -60,7 +60,7 @@ CAF_TEST(only first deliveries are released unseen) {
   work.add({{2, 2, {}, {}}, {3, 1, {}, {}}});
   work.release_surplus();
   CAF_CHECK_EQUAL(verdicts(), "-3");
-  CAF_CHECK_EQUAL(work.begin(0).id, 2u);
+  CAF_CHECK_EQUAL(work.begin({}).id, 2u);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
