@@ -6,8 +6,8 @@
 //     transfers actor ask transfers t1 --type start --idempotency-key t1 '{"from": "alice", "to": "bob", "amount": 30}'
 //     transfers actor get accounts
 //
-// The saga is in transfers.hpp. It does nothing about failures: guarantee = "exactly-once" in the topology commits each
-// step together with what it tells. The idempotency key makes it safe to repeat the ask.
+// The saga is in transfers.hpp. It does nothing about failures: each step commits together with what it tells.
+// The idempotency key makes it safe to repeat the ask.
 #include "transfers.hpp"
 
 int main(int argc, char** argv) {
