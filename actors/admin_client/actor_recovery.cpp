@@ -135,9 +135,9 @@ result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, cons
   if (!target)
     return fail(std::move(target));
   if (target->actor.is_queue())
-    return fail(errc::invalid_argument,
-                "actor '" + name + "' is a queue, which gives up a record after max_attempts; `troupe actor reset "
-                    + name + " --to` moves its start offsets");
+    return fail(errc::invalid_argument, "actor '" + name
+                                            + "' is a queue, which retries a record by itself; `troupe actor reset "
+                                            + name + " --to` moves its start offsets");
   if (filter.topic && std::ranges::count(target->actor.inputs, *filter.topic) == 0)
     return fail(errc::not_found, "topic '" + *filter.topic + "' is not an input of '" + name + "'");
   if (filter.offset)

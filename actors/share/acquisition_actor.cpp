@@ -3,6 +3,7 @@
 #include "actors/coordinator/moment.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/share/share_partition.hpp"
 
@@ -21,6 +22,25 @@ constexpr std::int64_t letter_warning_interval_ms = 60'000;
 /// Tells the core to retry letters that this actor has not sent. No partition replies with this code.
 constexpr errc letters_withheld = errc::invalid_config;
 
+constexpr std::int64_t defaults_retry_ms = 5'000;
+
+metadata::share_client_kind client_kind_of(const share::fetch_budget& fetch) {
+  using enum metadata::share_client_kind;
+  if (fetch.postpones)
+    return troupe_worker;
+  return fetch.defaults_to_committed ? troupe_reader : kafka;
+}
+
+/// Of a request about one topic or group.
+error only_error_of(const controller_reply& reply) {
+  if (reply.code != errc::none)
+    return {reply.code, {}};
+  if (const auto* created = std::get_if<metadata::create_topics_reply>(&reply.what))
+    return created->topics.at(0).what;
+  const auto* altered = std::get_if<metadata::alter_configs_reply>(&reply.what);
+  return altered != nullptr ? altered->resources.at(0).what : error{};
+}
+
 class acquisition_state {
 public:
   static inline const char* name = "share_partition";
@@ -33,8 +53,8 @@ public:
   caf::behavior start(acquisition_settings settings) {
     settings_ = std::move(settings);
     const auto& [group, partition] = settings_.of;
-    core_.emplace(share::letter_origin{group, settings_.image->find_topic(partition.topic)->name, partition.partition},
-                  settings_.epoch);
+    topic_name_ = settings_.image->find_topic(partition.topic)->name;
+    core_.emplace(share::letter_origin{group, topic_name_, partition.partition}, settings_.epoch);
     configure();
     return {handler<share_request>(), handler<routed_call>(),        handler<fetch_reply>(),
             handler<fetch_wakeup>(),  handler<share_stop_waiting>(), handler<list_offset_reply>(),
@@ -43,6 +63,9 @@ public:
 
 private:
   using kind = share::peer_message::kind;
+  // The tags of requests to the controller.
+  static constexpr std::uint64_t topic_request = 0;
+  static constexpr std::uint64_t defaults_request = 1;
 
   template <class Message>
   std::function<void(Message&)> handler() {
@@ -54,15 +77,20 @@ private:
 
   coordinator::moment now() const { return moment_of(*settings_.node->clock); }
   void configure() {
-    core_->configure(metadata::share_config_of(*settings_.image, settings_.of.group, settings_.node->defaults));
-    route_ = metadata::dead_letter_route_of(*settings_.image, settings_.of.group, settings_.node->self,
-                                            settings_.node->defaults);
+    const auto& node = *settings_.node;
+    core_->configure(metadata::share_config_of(*settings_.image, settings_.of.group, node.defaults, clients_));
+    route_ =
+        metadata::dead_letter_route_of(*settings_.image, settings_.of.group, core_->config(), node.self, node.defaults);
     core_->set_letter_format({route_.copies_record, route_.follows_kafka});
   }
 
   void on(share_request& request) {
     promises_.emplace(++requests_, std::move(request.reply));
     idle_at_ms_ = now().ms + acquisition_idle_ms;
+    if (const auto& fetch = request.what.fetch; fetch && client_kind_of(*fetch) > clients_) {
+      clients_ = client_kind_of(*fetch);
+      configure();
+    }
     core_->ask(requests_, std::move(request.what), now());
   }
 
@@ -89,13 +117,38 @@ private:
   }
 
   void on(const controller_reply& reply) {
-    const auto* created = std::get_if<metadata::create_topics_reply>(&reply.what);
-    auto why = reply.code == errc::none && created ? created->topics.at(0).what : error{reply.code, {}};
-    if (why != errc::none && why != errc::topic_already_exists)
+    const auto why = only_error_of(reply);
+    if (why == errc::none)
+      return;
+    if (reply.tag.request == defaults_request)
+      spdlog::warn("{} {}: cannot set {}: {}; retrying", name, settings_.label, metadata::share_defaults_config,
+                   why.message());
+    else if (why != errc::topic_already_exists || is_name_taken()) // otherwise another partition has just created it
       report("it cannot be created: " + why.message());
   }
 
+  bool is_name_taken() const {
+    return settings_.image->find_topic(core_->config().dead_letter_topic) != nullptr && preparation().has_value();
+  }
+
+  void ask_controller(std::uint64_t request, metadata::command what) {
+    caf::anon_send(settings_.node->controller,
+                   controller_request{{request, 0}, std::move(what), caf::actor_cast<controller_client>(self_)});
+  }
+
+  /// The defaults apply here at once. Storing them extends them to the group's other partitions and clients.
+  void store_defaults() {
+    if (!core_->config().lacks_stored_defaults || now().ms < defaults_due_ms_)
+      return;
+    defaults_due_ms_ = now().ms + defaults_retry_ms;
+    const metadata::config_change enable{std::string{metadata::share_defaults_config}, metadata::config_operation::set,
+                                         "true"};
+    ask_controller(defaults_request,
+                   metadata::alter_configs{{{metadata::resource_kind::group, settings_.of.group, {enable}}}, false});
+  }
+
   void carry_out() {
+    store_defaults();
     auto out = core_->poll(now());
     auto client = caf::actor_cast<partition_client>(self_);
     settings_.node->metrics->add(out.counts);
@@ -163,31 +216,41 @@ private:
 
   void append(bytes letters) {
     const auto* topic = settings_.image->find_topic(core_->config().dead_letter_topic);
-    if (!topic || !route_.refusal.empty()) {
-      route_.refusal.empty() ? create_topic() : report(route_.refusal);
+    auto needed = preparation();
+    if (!route_.refusal.empty())
+      report(route_.refusal);
+    else if (needed)
+      ask_controller(topic_request, std::move(*needed));
+    // A replay finds the default topic only through the stored defaults.
+    const auto awaits_defaults = core_->config().uses_failed_jobs_topic && core_->config().lacks_stored_defaults;
+    if (needed || awaits_defaults || !route_.refusal.empty())
       return self_->send(self_, routed_call{{.what = kind::append, .code = letters_withheld}});
-    }
     auto index = settings_.of.partition.partition.value() % static_cast<std::int32_t>(topic->partitions.size());
     self_->send(settings_.manager, routed_call{{kind::append, {topic->id, partition_id{index}}}, std::move(letters)});
   }
 
-  void create_topic() {
+  /// What the controller must do before the dead-letter topic can be written. Nothing if it is ready.
+  std::optional<metadata::command> preparation() const {
+    const auto& config = core_->config();
+    if (config.uses_failed_jobs_topic)
+      return metadata::prepare_failed_jobs_topic(*settings_.image, config.dead_letter_topic, settings_.of.group,
+                                                 topic_name_);
+    if (settings_.image->find_topic(config.dead_letter_topic) != nullptr)
+      return std::nullopt;
     metadata::new_topic wanted;
-    wanted.name = core_->config().dead_letter_topic;
+    wanted.name = config.dead_letter_topic;
     // A broker default of compact would refuse letters without a key, and remove those that share one.
     wanted.configs = {{std::string{metadata::dead_letter_enable_config}, "true"},
                       {"message.timestamp.type", "CreateTime"},
                       {"cleanup.policy", "delete"},
                       {"max.message.bytes", std::to_string(limits::large_batch_max_bytes)}};
-    caf::anon_send(settings_.node->controller, controller_request{{},
-                                                                  metadata::create_topics{{std::move(wanted)}, false},
-                                                                  caf::actor_cast<controller_client>(self_)});
+    return metadata::command{metadata::create_topics{{std::move(wanted)}, false}};
   }
 
   void report(std::string_view why) {
     settings_.node->metrics->dead_letter_failures.add();
     auto text = fmt::format("cannot write to the dead-letter topic {}: {}; the failed records are kept and hold back "
-                            "the queue until it succeeds or {} is unset",
+                            "the queue until it succeeds or {} is changed",
                             core_->config().dead_letter_topic, why, metadata::dead_letter_topic_config);
     if (const auto& warnings = settings_.node->warnings)
       warnings->post("share-partition " + settings_.label, text, now().ms);
@@ -200,6 +263,9 @@ private:
   caf::event_based_actor* self_;
   acquisition_settings settings_;
   std::optional<share::share_partition> core_;
+  std::string topic_name_;
+  metadata::share_client_kind clients_ = metadata::share_client_kind::kafka; ///< the highest that has fetched
+  std::int64_t defaults_due_ms_ = 0;
   metadata::dead_letter_route route_;
   std::map<coordinator::ticket, std::shared_ptr<share_promise>> promises_;
   std::shared_ptr<std::atomic<bool>> drained_;

@@ -61,7 +61,9 @@ void share_router::resume_dead_letters() {
   scanned_groups_.clear();
   view_->image->group_configs().for_each([this](const std::string& group, const metadata::config_overrides& configs) {
     auto log = coordinator_log(group);
-    if (!configs.contains(metadata::dead_letter_topic_config) || !log || requests_.leader_of(*log) != settings_.self)
+    const auto may_have_letters =
+        configs.contains(metadata::dead_letter_topic_config) || configs.contains(metadata::share_defaults_config);
+    if (!may_have_letters || !log || requests_.leader_of(*log) != settings_.self)
       return;
     scanned_groups_[++scans_] = group;
     caf::anon_send(settings_.groups, group_request{{scans_, scan_tag},

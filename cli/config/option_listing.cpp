@@ -65,6 +65,7 @@ std::vector<config::listed_option> list_topic_options() {
 /// What topology::with_defaults() sets. The rows of these options have the value of a stored definition that lacks
 /// them.
 const std::map<std::string_view, std::string_view> declared_actor_defaults{
+    {"retry.for.ms", "30m for a queue without max_attempts"},
     {"guarantee", "exactly-once; at-least-once for a queue, a file_sink, and http without outputs"},
 };
 

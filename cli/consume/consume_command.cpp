@@ -176,6 +176,22 @@ int report_queue(const streams& to, const record_printer& printer, const result<
   return EX_TEMPFAIL;
 }
 
+void report_start(const streams& to, const admin_client& client, const consume_arguments& arguments,
+                  const read_options& options) {
+  const auto starts_at_end = arguments.is_queue && !arguments.from && arguments.job_command.empty();
+  if (const auto& group = arguments.consuming.group)
+    report_new_group(to, client, *group,
+                     starts_at_end
+                         ? "it starts at the end, unless its first member has --from or it sets share.auto.offset.reset"
+                         : "it has no offsets to resume from");
+  else if (arguments.is_queue && !arguments.job_command.empty())
+    report(to, "no --group: joining the share group '" + *options.group + "'");
+  else if (arguments.is_queue)
+    report(to, "no --group: joining the share group '" + *options.group
+                   + "'. It resumes where it was, and at first starts at --from or at the end; for all existing "
+                     "records, use --group with a new name and --from beginning");
+}
+
 int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
   auto& client = connected.admin();
   auto options = to_read_options(arguments, to);
@@ -197,15 +213,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
   auto selection = record_selection::open(arguments.selecting, connected, warn);
   if (!selection)
     return report(to, selection.error());
-  if (const auto& group = arguments.consuming.group)
-    report_new_group(to, client, *group,
-                     arguments.is_queue && !arguments.from
-                         ? "it starts at the end, unless its first member has --from or it sets share.auto.offset.reset"
-                         : "it has no offsets to resume from");
-  else if (arguments.is_queue)
-    report(to, "no --group: joining the share group '" + *options->group
-                   + "'. It resumes where it was, and at first starts at --from or at the end; for all existing "
-                     "records, use --group with a new name and --from beginning");
+  report_start(to, client, arguments, *options);
   std::optional<interruption> interrupted; // a member commits and leaves before it exits
   if (options->group)
     interrupted.emplace();
@@ -246,7 +254,7 @@ void add_range_options(CLI::App& consume, consume_arguments& arguments) {
   auto* from = consume
                    .add_option("-o,--from,--offset", arguments.from,
                                "beginning, end, an offset, -N for the last N of each partition (written --from=-N), or "
-                               "a time: @-15m, @MILLISECONDS, @2026-01-31T12:00:00Z [end]")
+                               "a time: @-15m, @MILLISECONDS, @2026-01-31T12:00:00Z [end; with --exec, beginning]")
                    ->type_name("WHERE");
   consume
       .add_flag_callback(
@@ -264,7 +272,7 @@ void add_range_options(CLI::App& consume, consume_arguments& arguments) {
     return isolation_levels.contains("read_" + word) ? "read_" + word : word;
   };
   add_choice(consume, "--isolation,--isolation-level", arguments.consuming.is_read_committed, isolation_levels,
-             "read_committed skips aborted transactions and stops before open ones [read_uncommitted]")
+             "read_committed skips aborted transactions and stops before open ones [read_committed]")
       ->transform(respell)
       ->type_name("LEVEL");
 }

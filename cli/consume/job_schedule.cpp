@@ -23,7 +23,9 @@ constexpr auto never_ms = std::numeric_limits<std::int64_t>::max();
 
 /// Whether a job fails for good at the group's delivery limit.
 bool job_schedule::has_limit() const {
-  return rules_.has_own_limit || options_.retry_for_ms == 0 || (options_.must_end && !rules_.dead_letter_topic.empty());
+  // A command that runs on a schedule retries its jobs the next time, so an outage does not fill GROUP-failed.
+  const auto names_dead_letter_topic = !rules_.dead_letter_topic.empty() && !rules_.uses_failed_jobs_topic;
+  return rules_.has_own_limit || options_.retry_for_ms == 0 || (options_.must_end && names_dead_letter_topic);
 }
 
 /// Whether the broker must count the job's failures as ordinary releases.
@@ -49,11 +51,7 @@ bool job_schedule::runs_alone(const entry& one) const {
 bool job_schedule::has_had_its_runs(const entry& one) const {
   if (has_limit() || options_.must_end)
     return one.job.attempt >= rules_.delivery_limit;
-  const auto pauses = one.job.attempt - 1;
-  const auto paused_ms = std::max(rules_.shortest_pauses_after(pauses), pauses); // also pauses of 0 come to an end
-  // The real pauses were shorter if the back-off has been raised since, or if this worker may not read it.
-  const auto failing_ms = now_ms_ - *one.failing_since_ms;
-  return std::min(paused_ms, failing_ms) >= options_.retry_for_ms;
+  return rules_.counted_pauses_ms(one.job.attempt - 1, now_ms_ - *one.failing_since_ms) >= options_.retry_for_ms;
 }
 
 /// When a job that has failed and waits here runs again, or is released.

@@ -17,10 +17,11 @@ namespace troupe::command {
 
 struct job_options {
   int parallel = 1;
-  double rate_per_s = 0;                   ///< 0: unlimited
-  std::int64_t timeout_ms = 0;             ///< of one run; 0: unlimited
-  std::int64_t retry_for_ms = 30 * 60'000; ///< of a job's own pauses; 0: the delivery limit applies instead
-  bool must_end = false;                   ///< likewise, but a job is left in the queue rather than discarded
+  double rate_per_s = 0;       ///< 0: unlimited
+  std::int64_t timeout_ms = 0; ///< of one run; 0: unlimited
+  std::int64_t retry_for_ms =
+      metadata::default_retry_for_ms; ///< of a job's own pauses; 0: the delivery limit applies instead
+  bool must_end = false; ///< likewise, but a job is left in the queue unless the group names a topic for it
 };
 
 struct queue_job {

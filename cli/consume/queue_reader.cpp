@@ -1,8 +1,10 @@
 #include "cli/consume/queue_reader.hpp"
 
 #include "actors/admin_client/share_progress.hpp"
+#include "actors/operations/number_text.hpp"
 #include "cli/consume/job_pool.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 
@@ -18,7 +20,21 @@ constexpr std::int64_t queue_check_ms = 3'000;
 constexpr std::int64_t unstarted_patience_ms = 10'000;
 constexpr std::int64_t delivery_rules_check_ms = 10'000;
 
-metadata::share_config delivery_rules_of(const std::vector<admin_client::config_entry>& configs) {
+using group_configs = std::vector<admin_client::config_entry>;
+
+/// Nothing unless the group itself sets it.
+std::optional<std::string> own_group_config(const group_configs& configs, std::string_view name) {
+  const auto found = std::ranges::find(configs, name, &admin_client::config_entry::name);
+  if (found == configs.end() || found->source != admin_client::config_source::group)
+    return std::nullopt;
+  return std::string{strings::trim(found->value.value_or(""))};
+}
+
+bool offers_troupe_defaults(const group_configs& configs) {
+  return std::ranges::count(configs, metadata::share_defaults_config, &admin_client::config_entry::name) > 0;
+}
+
+metadata::share_config delivery_rules_of(const std::string& group, const group_configs& configs) {
   metadata::share_config rules;
   for (const auto& one : configs) {
     const auto value = one.value.value_or("");
@@ -29,9 +45,16 @@ metadata::share_config delivery_rules_of(const std::vector<admin_client::config_
         *number = strings::to_number<std::int64_t>(strings::trim(value)).value_or(*number);
     if (one.name == metadata::dead_letter_topic_config)
       rules.dead_letter_topic = strings::trim(value);
-    if (one.name == metadata::share_delivery_limit_config)
-      rules.has_own_limit = one.source == admin_client::config_source::group;
   }
+  rules.has_own_limit = own_group_config(configs, metadata::share_delivery_limit_config).has_value();
+  // The brokers store the defaults only once this worker has fetched.
+  rules.lacks_stored_defaults =
+      offers_troupe_defaults(configs) && !own_group_config(configs, metadata::share_defaults_config);
+  const auto discards = metadata::to_flag(own_group_config(configs, metadata::share_discard_config).value_or("false"));
+  if (rules.lacks_stored_defaults && rules.dead_letter_topic.empty() && !discards)
+    rules.dead_letter_topic = metadata::preferred_failed_jobs_topic(group);
+  rules.uses_failed_jobs_topic = !rules.dead_letter_topic.empty()
+                                 && own_group_config(configs, metadata::dead_letter_topic_config).value_or("").empty();
   return rules;
 }
 
@@ -50,7 +73,8 @@ public:
                                            .fetch_max_wait_ms = queue_poll_ms,
                                            .postpones = options_.jobs != nullptr,
                                            .starts_at_earliest = starts_at_earliest(),
-                                           .runs_in_parallel = options_.runs_in_parallel},
+                                           .runs_in_parallel = options_.runs_in_parallel,
+                                           .defaults_to_earliest = defaults_to_first_job()},
                                           caf::actor_cast<client::share_worker>(self_));
     });
     if (!consumer)
@@ -78,13 +102,20 @@ private:
     return options_.sets_start && reading_.from.where != admin_requests::start_point::kind::end;
   }
 
+  bool defaults_to_first_job() const { return options_.jobs != nullptr && !options_.sets_start; }
+
   result<void> plan() {
+    const auto configs = admin_.describe_configs({admin_client::resource_type::group, *reading_.group});
+    auto own_config = [&](std::string_view name) { return configs ? own_group_config(*configs, name) : std::nullopt; };
+    const auto is_committed = own_config(metadata::share_isolation_config) != "read_uncommitted";
+    const auto first_job = admin_requests::start_point{admin_requests::start_point::kind::beginning};
     admin_client::topic_offsets starts;
     for (const auto& name : reading_.topics) {
       auto topic = admin_.await_topic(name);
-      auto from = topic.and_then(
-          [this](const topic_info& found) { return admin_requests::resolve_start(admin_, found, reading_.from); });
-      auto ends = from ? admin_.list_offsets(*topic, admin_client::latest) : from;
+      auto from = topic.and_then([&](const topic_info& found) {
+        return admin_requests::resolve_start(admin_, found, defaults_to_first_job() ? first_job : reading_.from);
+      });
+      auto ends = from ? admin_.list_offsets(*topic, admin_client::latest, is_committed) : from;
       if (!ends)
         return fail(std::move(ends));
       for (auto [partition, first] : *from)
@@ -93,19 +124,43 @@ private:
     }
     if (runs_jobs_to_end())
       began_at_ = read_share_progress(admin_, *reading_.group).value_or(share_progress{}).now;
+    if (defaults_to_first_job() && own_config(metadata::share_offset_reset_config).value_or("earliest") == "earliest")
+      start_at_first_job(starts, configs && !offers_troupe_defaults(*configs));
     // The second attempt finds the offsets that another member has set meanwhile.
     return !options_.sets_start || set_missing_starts(starts) ? result<void>{} : set_missing_starts(starts);
   }
 
-  result<void> set_missing_starts(const admin_client::topic_offsets& starts) {
-    return admin_.share_offsets(*reading_.group).and_then([&](admin_client::share_positions known) {
+  /// Those of `starts` for which the group has no start offset.
+  result<admin_client::topic_offsets> missing_starts(const admin_client::topic_offsets& starts) {
+    return admin_.share_offsets(*reading_.group).map([&](admin_client::share_positions known) {
       admin_client::topic_offsets missing;
       for (const auto& [topic, partitions] : starts)
         for (auto [partition, first] : partitions)
           if (known[topic][partition].start == no_offset)
             missing[topic][partition] = first;
+      return missing;
+    });
+  }
+
+  result<void> set_missing_starts(const admin_client::topic_offsets& starts) {
+    return missing_starts(starts).and_then([&](const admin_client::topic_offsets& missing) {
       return missing.empty() ? result<void>{} : admin_.alter_share_offsets(*reading_.group, missing);
     });
+  }
+
+  /// `sets_offsets`: the brokers may ignore share_options::defaults_to_earliest.
+  void start_at_first_job(const admin_client::topic_offsets& starts, bool sets_offsets) {
+    const auto missing = missing_starts(starts).value_or(admin_client::topic_offsets{});
+    // This fails if the group has members, which have then chosen the start.
+    if (missing.empty() || (sets_offsets && !admin_.alter_share_offsets(*reading_.group, missing)))
+      return;
+    std::int64_t waiting = 0;
+    for (const auto& [topic, partitions] : missing)
+      for (auto [partition, first] : partitions)
+        waiting += ends_[topic][partition] - first;
+    if (waiting > 0)
+      options_.on_warning("starting at the first job; " + operations::counted(waiting, "job")
+                          + (waiting == 1 ? " is" : " are") + " waiting");
   }
 
   /// A worker without DescribeConfigs on its group assumes the defaults.
@@ -114,7 +169,7 @@ private:
       return;
     const auto configs = admin.describe_configs({admin_client::resource_type::group, *reading_.group});
     if (configs)
-      set_rules(delivery_rules_of(*configs));
+      set_rules(delivery_rules_of(*reading_.group, *configs));
     rules_due_ms_ = !configs && configs.error() == errc::permission_denied
                         ? INT64_MAX
                         : operations::monotonic_ms() + delivery_rules_check_ms;
@@ -128,6 +183,7 @@ private:
                             + "' is also the group's dead-letter topic, so its failed jobs are discarded");
       rules.dead_letter_topic.clear();
     }
+    guesses_topic_ = rules.lacks_stored_defaults && rules.uses_failed_jobs_topic;
     options_.jobs->schedule().set_rules(rules);
   }
 
@@ -140,6 +196,10 @@ private:
 
   void on_acquired(const std::vector<client::acquired_record>& records) {
     last_received_ = records.back().id;
+    if (std::exchange(guesses_topic_, false)) { // the preferred name may be that of a user's topic
+      rules_due_ms_ = operations::monotonic_ms();
+      read_rules(admin_);
+    }
     std::vector<client::acknowledgement> done;
     std::vector<client::acquired_record> own;
     for (const auto& one : records)
@@ -297,6 +357,7 @@ private:
   std::int64_t rules_due_ms_ = 0;
   std::int64_t jobs_due_ms_ = INT64_MAX;
   std::uint64_t last_received_ = 0;
+  bool guesses_topic_ = false; ///< the brokers have not yet reported the name of the group's default dead-letter topic
   bool is_at_end_ = false;
   bool is_draining_ = false;
   bool is_drained_ = false;

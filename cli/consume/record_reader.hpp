@@ -16,7 +16,7 @@ struct read_options {
   std::optional<std::string> group{};
   admin_requests::start_point from{};               ///< of partitions without a committed offset
   std::vector<admin_requests::start_point> until{}; ///< a partition ends before the first of these
-  bool is_read_committed = false;
+  bool is_read_committed = true;
   std::int64_t give_up_ms = 120'000;
 };
 

@@ -7,13 +7,38 @@ namespace troupe::command {
 
 namespace {
 
+bool is_queue_actor(const planning& plan, const std::string& name) {
+  return std::ranges::any_of(plan.file.actors,
+                             [&](const auto& one) { return one.definition.name == name && one.definition.is_queue(); });
+}
+
+/// The configs that a declared share group gets unless its entry or the cluster sets them. A queue actor sets its own.
+std::map<std::string, std::string> group_defaults(const planning& plan, const std::string& name,
+                                                  const std::vector<admin_client::config_entry>& existing) {
+  const auto& declared = plan.file.groups.at(name).configs;
+  const auto is_other_type = !declared.empty() && std::ranges::all_of(declared, [](const auto& one) {
+    return one.first.starts_with("consumer.") || one.first.starts_with("streams.");
+  });
+  if (is_other_type || is_queue_actor(plan, name))
+    return {};
+  std::map<std::string, std::string> defaults;
+  for (const auto& [key, value] : {std::pair{metadata::share_offset_reset_config, "earliest"},
+                                   {metadata::share_isolation_config, "read_committed"},
+                                   {metadata::share_defaults_config, "true"}}) {
+    const auto found = std::ranges::find(existing, key, &admin_client::config_entry::name);
+    const auto is_open = found != existing.end() && found->source != admin_client::config_source::group;
+    if (is_open && !declared.contains(std::string{key}))
+      defaults.emplace(key, value);
+  }
+  return defaults;
+}
+
 /// Empty if there is none.
 std::string group_problem(const planning& plan, const std::string& name, const topology::cluster_state& actual) {
   const auto& file = plan.file;
   const auto& configs = file.groups.at(name).configs;
   const std::string topic_config{metadata::dead_letter_topic_config};
-  if (std::ranges::any_of(file.actors,
-                          [&](const auto& one) { return one.definition.name == name && one.definition.is_queue(); }))
+  if (is_queue_actor(plan, name))
     for (const auto* key :
          {topic_config.c_str(), "share.delivery.count.limit", "share.auto.offset.reset", "share.isolation.level"})
       if (configs.contains(key))
@@ -48,6 +73,10 @@ result<reconciliation> plan_groups(const planning& plan, const topology::cluster
       if (is_set && found->value == value)
         continue;
       what.details.push_back(is_set ? topology::transition(key, found->value.value_or(""), value) : key + ": " + value);
+      changes.emplace_back(key, value);
+    }
+    for (const auto& [key, value] : group_defaults(plan, name, *existing)) {
+      what.details.push_back(key + ": " + value + " (default)");
       changes.emplace_back(key, value);
     }
     if (!changes.empty())

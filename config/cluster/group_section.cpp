@@ -14,6 +14,7 @@ namespace {
 std::string group_config_name(std::string_view key) {
   static const std::map<std::string, std::string_view> short_names{
       {"dead_letter_topic", metadata::dead_letter_topic_config},
+      {"discard_failed", metadata::share_discard_config},
       {"max_attempts", "share.delivery.count.limit"},
       {"backoff", "share.delivery.backoff.ms"},
       {"max_backoff", "share.delivery.backoff.max.ms"}};
@@ -25,9 +26,10 @@ result<std::string> group_config_value(const std::string& name, const toml::node
   const auto* option = metadata::find_group_option(name);
   const auto text = to_config_text(node);
   if (!option)
-    return fail(errc::invalid_config,
-                metadata::unknown_group_option(name, true, text.value_or("")).detail
-                    + " (the other keys are name, dead_letter_topic, max_attempts, backoff and max_backoff)");
+    return fail(
+        errc::invalid_config,
+        metadata::unknown_group_option(name, true, text.value_or("")).detail
+            + " (the other keys are name, dead_letter_topic, discard_failed, max_attempts, backoff and max_backoff)");
   if (!text)
     return fail(errc::invalid_config, name + " must be a string, a number, true or false");
   auto value = option->choices.empty() ? plain_quantity(name, *text) : spelled_as_choices(option->choices, *text);

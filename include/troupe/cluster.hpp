@@ -67,15 +67,18 @@ struct queue_subscription {
   std::string group{}; ///< a share group
   std::vector<std::string> topics{};
   std::int64_t workers = 1; ///< in this process; each has its own handler and thread
-  /// Takes the records that are rejected or reach the delivery limit. Empty: as the group is configured, which by
-  /// default discards them. Apache Kafka 4.3 lacks this.
+  /// Takes the records that fail for good. Empty: as the group is configured, by default GROUP-failed. Apache Kafka 4.3
+  /// lacks this.
   std::string dead_letter_topic{};
-  std::int64_t max_attempts = 0;  ///< the delivery limit; 0: as the group is configured, by default 5
+  std::int64_t max_attempts = 0;  ///< the delivery limit; 0: that which the group sets, or else retry_for_ms
   bool from_beginning = true;     ///< false: as the group is configured, by default at the end of a new topic
   std::int64_t max_restarts = -1; ///< of a handler, in a row, before the job fails; -1: no limit
   std::int64_t handler_timeout_ms = 30'000;
   /// Further configs to set on the group, such as share.delivery.backoff.ms.
   std::map<std::string, std::string> group_configs{};
+  /// Without a delivery limit, a record is retried until its pauses add up to this. Apache Kafka has no pauses, and
+  /// delivers a record five times by default.
+  std::int64_t retry_for_ms = std::int64_t{30} * 60'000;
 };
 
 struct schema_registry_options {

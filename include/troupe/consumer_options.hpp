@@ -82,7 +82,7 @@ struct consumer_options {
   std::int64_t restart_backoff_ms = 10;
   std::int64_t restart_backoff_max_ms = 10'000;
 
-  isolation_level isolation = isolation_level::read_uncommitted;
+  isolation_level isolation = isolation_level::read_committed; ///< as in librdkafka; Java's default differs
 };
 
 /// Error invalid_argument: an option that is out of its range, named in the detail.

@@ -1,4 +1,5 @@
 // The options, records and acknowledgements of a share consumer. Names and defaults are Kafka's unless noted.
+// On Troupe, its group reads committed records unless it sets share.isolation.level.
 #pragma once
 
 #include <troupe/record_batch.hpp>
@@ -25,6 +26,7 @@ struct share_options {
   std::int64_t request_timeout_ms = 30'000;
   std::int64_t retry_backoff_ms = 100; ///< retries start after 10 ms and slow down to this
   /// Asks the brokers for acquired_record::postponed. A record that a member has released is then fetched singly.
+  /// The consumer counts as a worker of Troupe, so its group keeps failed records in GROUP-failed by default.
   bool postpones = false;
   /// A partition for which the group has no start offset begins at its first record, whatever share.auto.offset.reset
   /// says. Apache Kafka, and Troupe before 0.9.0, ignore this and the next option.
@@ -32,6 +34,9 @@ struct share_options {
   /// With `postpones`: the worker handles several records at a time, so its death may be the fault of any of them. A
   /// record whose `delivery_count` is 1 is then delivered once more, even if it has reached the delivery limit.
   bool runs_in_parallel = false;
+  /// As `starts_at_earliest`, but only if the group does not set share.auto.offset.reset. Apache Kafka, and Troupe up
+  /// to 0.9.0, ignore it.
+  bool defaults_to_earliest = false;
 };
 
 /// Whether postponed records or the others are acquired first.
@@ -55,6 +60,9 @@ struct acquired_record {
   /// postpone records, as Apache Kafka, or Troupe below metadata.version 14.
   std::int32_t postponed = -1;
   std::int64_t failing_ms = 0; ///< since it was first postponed
+  /// The sum of its pauses so far. 0 if the group sets a delivery limit, which then ends the retries, and on Apache
+  /// Kafka and Troupe up to 0.9.0.
+  std::int64_t paused_ms = 0;
 
   /// The session has ended or the partition has another leader. The record is delivered again, so it need not be
   /// handled, and acknowledging it fails. An expired lock is noticed only with `renew_locks`.

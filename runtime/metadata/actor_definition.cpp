@@ -51,9 +51,12 @@ constexpr std::array actor_option_rows{
     actor_number("restart.backoff.ms", "10", 1, INT32_MAX,
                  "The delay before a restart; doubles with each failure in a row."),
     actor_number("restart.backoff.max.ms", "10000", 1, INT32_MAX, "The longest delay before a restart."),
-    actor_text("dead.letter.topic",
-               "Receives records that keep failing. Without it, a stream skips no record, and a queue discards them."),
+    actor_text(
+        "dead.letter.topic",
+        "Receives records that keep failing. Without it, a stream skips no record, and a queue uses NAME-failed."),
     actor_number("max.attempts", "3", 1, 1'000, "Attempts to handle a record before it goes to the dead-letter topic."),
+    actor_number("retry.for.ms", "0", 0, INT64_MAX,
+                 "A queue retries a job until its pauses add up to this. With 0, max_attempts applies."),
     actor_number("handler.timeout.ms", "30000", 1, INT32_MAX, "A handler that runs longer has failed."),
     actor_number(
         commit_interval_key, "100", 1, 30'000,
@@ -85,7 +88,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
     std::size_t row = 0;
     (visit(actor_option_rows[row++], members), ...);
   }(a.type, a.inputs, a.outputs, a.replies, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart,
-    a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts,
+    a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.retry_for_ms,
     a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
     a.timestamps, a.wait_for_upstream, a.principal, a.paused, a.restart_epoch);
 }
@@ -105,8 +108,8 @@ void read_actor_member(const config_option& option, std::string_view value, T& m
   }
 }
 
-template <class T>
-void read_actor_member(const config_option& option, std::string_view value, defaulted<T>& member) {
+template <class T, T Unset>
+void read_actor_member(const config_option& option, std::string_view value, defaulted<T, Unset>& member) {
   T given{};
   read_actor_member(option, value, given);
   member = given;
@@ -128,8 +131,8 @@ std::string actor_member_text(const config_option& option, const T& member) {
   }
 }
 
-template <class T>
-std::string actor_member_text(const config_option& option, const defaulted<T>& member) {
+template <class T, T Unset>
+std::string actor_member_text(const config_option& option, const defaulted<T, Unset>& member) {
   return actor_member_text(option, static_cast<T>(member));
 }
 
@@ -147,8 +150,12 @@ result<void> check_actor_topics(const std::string& key, const std::vector<std::s
 result<void> check_actor_mode(const actor_definition& actor) {
   if (!actor.is_queue() && actor.instances != 1)
     return fail(errc::invalid_config, "instances requires mode = \"queue\"; a stream has one instance per partition");
+  if (!actor.is_queue() && actor.retry_for_ms > 0)
+    return fail(errc::invalid_config, "retry.for.ms requires mode = \"queue\"");
   if (!actor.is_queue())
     return {};
+  if (actor.retry_for_ms > 0 && actor.max_attempts.is_set())
+    return fail(errc::invalid_config, "retry.for.ms and max.attempts both limit the retries; set only one of them");
   if (actor.inputs.empty())
     return fail(errc::invalid_config, "mode queue requires an input topic");
   if (actor.moves_warm())

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -43,7 +44,7 @@ struct actor_definition {
   std::int64_t restart_backoff_ms = 10;
   std::int64_t restart_backoff_max_ms = 10'000;
   std::string dead_letter_topic = {};
-  std::int64_t max_attempts = 3;
+  defaulted<std::int64_t, 3> max_attempts = {};
   std::int64_t handler_timeout_ms = 30'000;
   std::int64_t commit_interval_ms = 100;
   std::int64_t store_max_bytes = 256ll << 20;
@@ -63,7 +64,8 @@ struct actor_definition {
   std::int64_t table_max_bytes = 256ll << 20;
   actor_timestamps timestamps = actor_timestamps::now;
   defaulted<bool> wait_for_upstream = {};
-  std::vector<std::string> replies = {}; ///< those of the outputs that a reply-to header may name
+  std::vector<std::string> replies = {};     ///< those of the outputs that a reply-to header may name
+  defaulted<std::int64_t> retry_for_ms = {}; ///< of a queue; 0: max_attempts applies instead
 
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
@@ -80,6 +82,12 @@ struct actor_definition {
                                                                                                : store_max_bytes;
   }
   bool is_queue() const noexcept { return mode == actor_mode::queue; }
+  /// The delivery limit that a queue gives its group. Nothing if it retries a job for retry_for_ms instead.
+  std::optional<std::int64_t> queue_attempts_max() const noexcept {
+    if (retry_for_ms > 0 && !max_attempts.is_set())
+      return std::nullopt;
+    return std::int64_t{max_attempts};
+  }
 
   friend bool operator==(const actor_definition&, const actor_definition&) = default;
 };

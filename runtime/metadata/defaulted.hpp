@@ -3,8 +3,8 @@
 
 namespace troupe::metadata {
 
-/// It reads and compares as a T. Until it is set, it has the first value of T.
-template <class T>
+/// It reads and compares as a T. Until it is set, it has the value `Unset`.
+template <class T, T Unset = T{}>
 class defaulted {
 public:
   constexpr defaulted() noexcept = default;
@@ -23,7 +23,7 @@ public:
   friend constexpr bool operator==(defaulted left, T right) noexcept { return left.value_ == right; }
 
 private:
-  T value_{};
+  T value_ = Unset;
   bool is_set_ = false;
 };
 

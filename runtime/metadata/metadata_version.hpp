@@ -28,8 +28,9 @@ enum class metadata_level : std::int16_t {
   stored_time_floor = 15, ///< actors commit the time below which their outputs do not go
   script_secrets = 15,    ///< scripts have options.secret_files
 
-  recorded_owners = 16, ///< topics, users, ACLs and quotas have an owner
-  masked_headers = 16,  ///< listings mask the headers of actors, so these may have any name
+  recorded_owners = 16,    ///< topics, users, ACLs and quotas have an owner
+  masked_headers = 16,     ///< listings mask the headers of actors, so these may have any name
+  failed_jobs_topics = 16, ///< share groups may have Troupe's defaults, and queue actors retry.for.ms
   latest = 16,
 };
 

@@ -27,8 +27,22 @@ std::optional<std::int64_t> suspects_max(const offset_run& run, std::int64_t del
   return run.deliveries + 1 >= delivery_limit ? 1 : (run.end.value() - run.first.value() + 1) / 2;
 }
 
+/// What a member learns about the records of `run` below `end`.
+acquired_range acquired_part(const offset_run& run, offset end, bool postpones, const window_context& context) {
+  acquired_range range{run.first, offset{end.value() - 1}, static_cast<std::int16_t>(run.deliveries + 1)};
+  if (postpones)
+    range.postponed = run.retries.postponed;
+  if (range.postponed > 0)
+    range.failing_ms = context.wall - run.retries.first;
+  if (range.postponed > 0 && !context.config.has_own_limit)
+    range.paused_ms = context.config.counted_pauses_ms(range.postponed, range.failing_ms);
+  return range;
+}
+
 void add_range(std::vector<acquired_range>& ranges, const acquired_range& next) {
-  auto details = [](const acquired_range& one) { return std::tie(one.deliveries, one.postponed, one.failing_ms); };
+  auto details = [](const acquired_range& one) {
+    return std::tie(one.deliveries, one.postponed, one.failing_ms, one.paused_ms);
+  };
   if (!ranges.empty() && ranges.back().last + 1 == next.first && details(ranges.back()) == details(next))
     ranges.back().last = next.last;
   else
@@ -140,9 +154,7 @@ void acquire_records(delivery_window& window, std::span<const data_batch> batche
     if (budget.is_exact || suspects)
       end = std::min(end, run->first + std::min(left, suspects.value_or(left)));
     window.acquire(run->first, end, asked.member, context, budget.postpones && budget.runs_in_parallel);
-    add_range(into.acquired, {run->first, offset{end.value() - 1}, static_cast<std::int16_t>(run->deliveries + 1),
-                              budget.postpones ? run->retries.postponed : -1,
-                              budget.postpones && run->retries.postponed > 0 ? context.wall - run->retries.first : 0});
+    add_range(into.acquired, acquired_part(*run, end, budget.postpones, context));
     if (is_new_batch)
       used.push_back({&*batch});
     used.back().acquired += end - run->first;

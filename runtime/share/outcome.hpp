@@ -13,8 +13,9 @@ struct acquired_range {
   offset first;
   offset last;
   std::int16_t deliveries = 0; ///< including this one
-  std::int32_t postponed = -1; ///< this and the next are as in client::acquired_record
+  std::int32_t postponed = -1; ///< this and the next two are as in client::acquired_record
   std::int64_t failing_ms = 0;
+  std::int64_t paused_ms = 0;
   friend bool operator==(const acquired_range&, const acquired_range&) = default;
 };
 

@@ -35,8 +35,10 @@ struct fetch_budget {
   bool postpones = false; ///< see client::share_options
   retry_order order = retry_order::by_partition;
   std::optional<timestamp_ms> skips_spent_since = {}; ///< see client::acquire_records
-  bool starts_at_earliest = false;                    ///< this and the next are as in client::share_options
+  bool starts_at_earliest = false;                    ///< this and the next two are as in client::share_options
   bool runs_in_parallel = false;
+  bool defaults_to_earliest = false;
+  bool defaults_to_committed = false; ///< unless the group sets share.isolation.level
 };
 
 struct request {

@@ -22,6 +22,10 @@ std::int64_t bytes_from(offset from, std::span<const data_batch> batches) {
   return size_bytes;
 }
 
+bool asks_for_earliest(const fetch_budget& fetch, const metadata::share_config& config) {
+  return fetch.starts_at_earliest || (fetch.defaults_to_earliest && !config.has_own_start);
+}
+
 } // namespace
 
 void share_partition::configure(metadata::share_config config) {
@@ -41,7 +45,7 @@ void share_partition::ask(coordinator::ticket who, request what, coordinator::mo
       if (one.what.member == what.member)
         one.what.fetch = nullptr;
   must_load_ = must_load_ || (what.resumes && owner_ == 0);
-  starts_at_earliest_ = !window_ && (starts_at_earliest_ || (what.fetch && what.fetch->starts_at_earliest));
+  starts_at_earliest_ = !window_ && (starts_at_earliest_ || (what.fetch && asks_for_earliest(*what.fetch, config_)));
   auto until_ms = now.ms + (what.fetch ? what.fetch->wait_ms : 0);
   auto needs_write = what.fetch && (what.is_first || !window_ || now.ms >= stored_ms_ + ownership_check_ms);
   auto& one = waiters_.emplace_back(waiter{who, std::move(what), issued_ + 1, now.ms, until_ms, needs_write});

@@ -1,5 +1,7 @@
 #include "runtime/topology/actor_defaults.hpp"
 
+#include "runtime/metadata/configs/share_config.hpp"
+
 namespace troupe::topology {
 
 namespace {
@@ -15,10 +17,16 @@ void default_guarantee(metadata::actor_definition& actor, const defaults_context
     actor.guarantee.default_to(metadata::actor_guarantee::exactly_once);
 }
 
+void default_retries(metadata::actor_definition& actor, const defaults_context& context) {
+  if (actor.is_queue() && !actor.max_attempts.is_set() && context.level >= metadata::metadata_level::failed_jobs_topics)
+    actor.retry_for_ms.default_to(metadata::default_retry_for_ms);
+}
+
 } // namespace
 
 metadata::actor_definition with_defaults(metadata::actor_definition declared, const defaults_context& context) {
   default_guarantee(declared, context);
+  default_retries(declared, context);
   return declared;
 }
 

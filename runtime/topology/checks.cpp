@@ -133,12 +133,12 @@ std::vector<problem> check_definitions(const desired_state& desired, const clust
 
 std::vector<problem> check_broker_limits(const desired_state& desired, const cluster_state& actual) {
   problem_list found;
-  auto check = [&](const std::string& key, std::int64_t metadata::actor_definition::*member,
-                   const std::string& config) {
+  auto check = [&](const std::string& key, auto member, const std::string& config) {
     auto limit = std::max(lowest_setting(desired.nodes, config), lowest_setting(actual.brokers, config));
     for (const auto& [name, actor] : desired.actors)
       if (limit && actor.is_queue() && actor.*member > *limit)
-        found.push_back({"actor", name, key, "queue '" + name + "' has " + key + " = " + std::to_string(actor.*member),
+        found.push_back({"actor", name, key,
+                         "queue '" + name + "' has " + key + " = " + std::to_string(std::int64_t{actor.*member}),
                          "the brokers allow " + std::to_string(*limit) + "; lower it, or raise " + config});
   };
   check("instances", &metadata::actor_definition::instances, "group.share.max.size");

@@ -87,6 +87,8 @@ struct share_fetch_request {
   std::int64_t skips_spent_since_ms = -1;
   bool starts_at_earliest = false;
   bool runs_in_parallel = false;
+  bool defaults_to_earliest = false;
+  bool defaults_to_committed = false;
 
   bool operator==(const share_fetch_request&) const = default;
 };
@@ -110,6 +112,8 @@ void describe(F& f, share_fetch_request& m) {
   f("skips_spent_since_ms", m.skips_spent_since_ms, since(1).tagged(10'002), -1);
   f("starts_at_earliest", m.starts_at_earliest, since(1).tagged(10'003));
   f("runs_in_parallel", m.runs_in_parallel, since(1).tagged(10'004));
+  f("defaults_to_earliest", m.defaults_to_earliest, since(1).tagged(10'005));
+  f("defaults_to_committed", m.defaults_to_committed, since(1).tagged(10'006));
 }
 
 struct acquired_range {
@@ -119,6 +123,7 @@ struct acquired_range {
   // Troupe's, with `postpones`; see client::acquired_record.
   std::int32_t postponed = -1;
   std::int64_t failing_ms = 0;
+  std::int64_t paused_ms = 0;
 
   bool operator==(const acquired_range&) const = default;
 };
@@ -130,6 +135,7 @@ void describe(F& f, acquired_range& m) {
   f("delivery_count", m.delivery_count);
   f("postponed", m.postponed, since(1).tagged(10'000), -1);
   f("failing_ms", m.failing_ms, since(1).tagged(10'001));
+  f("paused_ms", m.paused_ms, since(1).tagged(10'002));
 }
 
 struct share_fetched_partition {

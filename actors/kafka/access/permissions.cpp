@@ -1,6 +1,7 @@
 #include "actors/kafka/access/permissions.hpp"
 
 #include "actors/kafka/handlers/cluster_facts.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/permission_text.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -12,11 +13,16 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
   const auto& node = environment_->security;
   if (!node || !node->acls())
     return true;
-  auto decide = [&] {
-    return node->authorize(image_->security(), environment_->principal, operation, resource, name, request);
+  auto allows = [&](std::string_view subject) {
+    return node->authorize(image_->security(), environment_->principal, operation, resource, subject, request);
   };
   if (resource != acl_resource::topic || (operation != acl_operation::read && operation != acl_operation::write))
-    return decide();
+    return allows(name);
+  // A broker has copied failed jobs there by itself, which must not show them to more clients.
+  auto decide = [&] {
+    const auto* read = operation == acl_operation::read ? image_->find_topic(name) : nullptr;
+    return allows(name) && (read == nullptr || std::ranges::all_of(metadata::failed_jobs_sources(*read), allows));
+  };
   auto& grants = operation == acl_operation::read ? environment_->readable : environment_->writable;
   return grants.allows(image_->version(), environment_->principal, name, decide);
 }

@@ -75,6 +75,8 @@ std::shared_ptr<share::fetch_budget> budget_of(const wire::share_fetch_request& 
     budget->skips_spent_since = timestamp_ms{request.skips_spent_since_ms};
   budget->starts_at_earliest = request.starts_at_earliest;
   budget->runs_in_parallel = request.runs_in_parallel;
+  budget->defaults_to_earliest = request.defaults_to_earliest;
+  budget->defaults_to_committed = request.defaults_to_committed;
   return budget;
 }
 
@@ -89,8 +91,8 @@ void fill_share_partition(wire::share_fetched_partition& into, share::outcome& f
   set_failure(into, {from.code, {}});
   into.records.slices = std::move(from.batches);
   for (const auto& range : from.acquired)
-    into.acquired_records.push_back(
-        {range.first.value(), range.last.value(), range.deliveries, range.postponed, range.failing_ms});
+    into.acquired_records.push_back({range.first.value(), range.last.value(), range.deliveries, range.postponed,
+                                     range.failing_ms, range.paused_ms});
 }
 
 template <class Request, class Response>

@@ -218,6 +218,9 @@ result<replay_report> replay_jobs(admin_client& admin, const std::string& group,
   auto inputs = admin.share_offsets(group);
   if (!inputs)
     return fail(std::move(inputs));
+  if (topic->source != admin_client::config_source::group) // GROUP-failed is created for its first letter
+    if (const auto found = admin.describe_topic(*topic->value); !found && found.error() == errc::not_found)
+      return replay_report{};
   const auto name = group + "-replay";
   return send_letters(admin, {*topic->value, name, name, queue_replay{admin, group, *inputs}, records_max}, options);
 }

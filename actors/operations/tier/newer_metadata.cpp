@@ -7,6 +7,7 @@
 #include "actors/operations/tier/backup_reader.hpp"
 #include "actors/operations/tier/leader_writes.hpp"
 #include "actors/operations/topic_changes.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -166,6 +167,8 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
     if (value == (one.source == admin_client::config_source::topic ? one.value : std::nullopt))
       continue;
     if (one.name == metadata::owner_key && !value) // the store's metadata may be older than the adoption
+      continue;
+    if (metadata::is_failed_jobs_key(one.name)) // only the controller changes them
       continue;
     const auto stays = is_kept || (keeps_retention && is_retention_limit(one.name));
     if (is_taken_config(one.name) && (!stays || longer.contains(one.name)))

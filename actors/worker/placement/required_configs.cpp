@@ -21,12 +21,20 @@ using config_callback = std::function<void(const error&)>;
 
 constexpr std::int8_t topic_config_resource = 2;
 constexpr std::int8_t group_config_resource = 32;
+constexpr std::int8_t group_config_source = 8;
+constexpr std::int8_t set_operation = 0;
+constexpr std::int8_t delete_operation = 1;
 constexpr client::request_options config_request{.timeout_ms = 5'000};
 
 template <class Results>
 error only_result_error(const Results& results) {
   return results.size() == 1 ? client::broker_error(results[0].error_code, results[0].error_message)
                              : error{errc::malformed, "the response does not have one result"};
+}
+
+/// A group that sets one of these behaves differently from one that has the same value by default.
+bool counts_only_if_set(std::string_view key) {
+  return key == metadata::dead_letter_topic_config || key == metadata::share_delivery_limit_config;
 }
 
 void read_configs(caf::event_based_actor* self, const placed_settings& actor, const client::destination& from,
@@ -37,7 +45,8 @@ void read_configs(caf::event_based_actor* self, const placed_settings& actor, co
     config_values values;
     if (what == errc::none)
       for (const auto& one : response->results[0].configs)
-        values[one.name] = one.value.value_or("");
+        if (one.config_source == group_config_source || !counts_only_if_set(one.name))
+          values[one.name] = one.value.value_or("");
     done(what, std::move(values));
   };
   request_in<wire::describe_configs_response>(
@@ -95,16 +104,20 @@ void lift_timestamp_limits(caf::event_based_actor* self, const placed_settings& 
 }
 
 /// An [[actor]] owns its group. Local workers may share theirs, so they set only what they were given.
+/// An empty value is unset.
 config_values group_configs_of(const placed_settings& actor) {
   const auto& definition = actor.definition;
   auto configs = actor.group_configs;
   if (!actor.is_local)
     configs = {{std::string{metadata::share_offset_reset_config}, "earliest"},
-               {"share.isolation.level", "read_committed"}};
+               {std::string{metadata::share_isolation_config}, "read_committed"}};
   if (!actor.is_local || !definition.dead_letter_topic.empty())
     configs[std::string{metadata::dead_letter_topic_config}] = definition.dead_letter_topic;
-  if (definition.max_attempts > 0)
-    configs["share.delivery.count.limit"] = std::to_string(definition.max_attempts);
+  const std::string limit_config{metadata::share_delivery_limit_config};
+  if (const auto limit = definition.queue_attempts_max())
+    configs[limit_config] = std::to_string(*limit);
+  else if (!actor.is_local)
+    configs[limit_config] = "";
   return configs;
 }
 
@@ -130,7 +143,7 @@ void configure_group(caf::event_based_actor* self, const placed_settings& actor,
       wanted.emplace(key, "true");
     for (const auto& [key, value] : wanted)
       if (found[key] != value)
-        request.resources[0].configs.push_back({key, 0, value});
+        request.resources[0].configs.push_back({key, value.empty() ? delete_operation : set_operation, value});
     if (request.resources[0].configs.empty())
       return configure_group(self, actor, brokers, done);
     request_in<wire::incremental_alter_configs_response>(self, *actor.cluster, broker, request, config_request,

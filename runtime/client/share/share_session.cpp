@@ -102,6 +102,8 @@ wire::share_fetch_request share_session::fetch_request(std::int32_t wait_ms) {
   request.skips_spent_since_ms = member_.skips_spent_since.value_or(no_timestamp).value();
   request.starts_at_earliest = member_.options.starts_at_earliest;
   request.runs_in_parallel = member_.options.runs_in_parallel;
+  request.defaults_to_earliest = member_.options.defaults_to_earliest;
+  request.defaults_to_committed = true;
   for (const auto& one : forgotten)
     share_partitions_of(request.forgotten_topics_data, one.topic).push_back(one.partition.value());
   return request;
@@ -307,8 +309,8 @@ void share_session::take_records(const topic_partition& where, const wire::share
       held_[++member_.last_delivery] = {where, at, locks};
       if (range->delivery_count > 1)
         member_.last_redelivery = member_.last_delivery;
-      member_.out.records.push_back(
-          {member_.last_delivery, range->delivery_count, batch, record, is_lost, range->postponed, range->failing_ms});
+      member_.out.records.push_back({member_.last_delivery, range->delivery_count, batch, record, is_lost,
+                                     range->postponed, range->failing_ms, range->paused_ms});
     }
   // A gap is finished for good, so what could not be read is released instead.
   auto read_end = opened.batches.empty() ? 0 : opened.batches.back().next_offset().value();

@@ -57,9 +57,11 @@ bool follows_kafka_rules(const metadata_image& image, const std::string& dead_le
   return has_kafka_dead_letters(image.features()) && (!target || target->configs.contains(dead_letter_enable_config));
 }
 
-dead_letter_route dead_letter_route_of(const metadata_image& image, const std::string& group, node_id broker,
-                                       const broker_settings& node) {
+dead_letter_route dead_letter_route_of(const metadata_image& image, const std::string& group,
+                                       const share_config& config, node_id broker, const broker_settings& node) {
   const auto& configs = group_overrides(image, group);
+  if (config.uses_failed_jobs_topic) // the brokers' rules limit the topics that clients may name
+    return {.copies_record = !configs.contains(dead_letter_copy_config) || is_set(configs, dead_letter_copy_config)};
   auto name = dead_letter_topic_of(configs);
   auto follows_kafka = follows_kafka_rules(image, name);
   return {follows_kafka,

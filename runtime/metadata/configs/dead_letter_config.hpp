@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/features.hpp"
 
 namespace troupe::metadata {
@@ -28,7 +29,8 @@ struct dead_letter_route {
   std::string refusal = {}; ///< why nothing may be written; if it is empty, a missing topic is to be created
 };
 
-dead_letter_route dead_letter_route_of(const metadata_image& image, const std::string& group, node_id broker,
-                                       const broker_settings& node);
+/// `config` is that of `group`.
+dead_letter_route dead_letter_route_of(const metadata_image& image, const std::string& group,
+                                       const share_config& config, node_id broker, const broker_settings& node);
 
 } // namespace troupe::metadata

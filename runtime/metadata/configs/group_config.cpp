@@ -2,8 +2,9 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
-#include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -41,7 +42,8 @@ constexpr group_option group_rows[] = {
       "Whether a dead letter has the record's key, value and headers. The default is true if the dead-letter topic "
       "does not set errors.deadletterqueue.group.enable."}},
     {{dead_letter_topic_config, option_type::text, "", 0, 0, "", option_effect::full,
-      "Topic that gets a dead letter for each record that the share group rejects or delivers too often."}},
+      "Topic that gets a dead letter for each record that the share group rejects or delivers too often. With "
+      "share.troupe.defaults.enable, the default is GROUP-failed."}},
     {{"share.assignment.interval.ms", option_type::int32, "1000", 0, INT32_MAX, "", option_effect::none,
       "No effect: assignments are computed at once."}},
     {{"share.assignor.offload.enable", option_type::boolean, "true", 0, 0, "true,false", option_effect::none,
@@ -55,10 +57,12 @@ constexpr group_option group_rows[] = {
     {inherited("share.delivery.count.limit", "Maximum number of deliveries of a record."),
      "group.share.delivery.count.limit", "group.share.min.delivery.count.limit",
      "group.share.max.delivery.count.limit"},
+    {{share_discard_config, option_type::boolean, "false", 0, 0, "true,false", option_effect::full,
+      "Whether failed records are discarded, although the group has share.troupe.defaults.enable."}},
     {inherited(share_heartbeat_interval_config, "Heartbeat interval of the share group's members."),
      "group.share.heartbeat.interval.ms", "group.share.min.heartbeat.interval.ms",
      "group.share.max.heartbeat.interval.ms"},
-    {{"share.isolation.level", option_type::text, "read_uncommitted", 0, 0, "read_committed,read_uncommitted",
+    {{share_isolation_config, option_type::text, "read_uncommitted", 0, 0, "read_committed,read_uncommitted",
       option_effect::full, "Whether the records of open and aborted transactions are withheld."}},
     {inherited("share.partition.max.record.locks",
                "Unfinished records of a partition, besides those that wait for a retry."),
@@ -71,6 +75,9 @@ constexpr group_option group_rows[] = {
       "Whether members may renew their locks."}},
     {inherited(share_session_timeout_config, "A share group member that sends no heartbeat for this long is removed."),
      "group.share.session.timeout.ms", "group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms"},
+    {{share_defaults_config, option_type::boolean, "false", 0, 0, "true,false", option_effect::full,
+      "Makes read_committed and the dead-letter topic GROUP-failed the defaults. Troupe sets it for a group that a "
+      "topology declares or that one of its workers joins."}},
     {{"streams.acceptable.recovery.lag", option_type::int64, "10000", 0, INT64_MAX, "", option_effect::none,
       "No effect: there are no warm-up tasks."}},
     {{"streams.assignment.interval.ms", option_type::int32, "1000", 0, INT32_MAX, "", option_effect::none,
@@ -151,6 +158,24 @@ result<void> validate_share_text(std::string_view name, std::string_view value) 
   return is_internal_topic(value) ? refuse("must not be an internal topic") : result<void>{};
 }
 
+void set_group_default(std::vector<effective_config>& all, std::string_view name, std::string value) {
+  auto& config = *std::ranges::find(all, find_group_option(name), &effective_config::option);
+  config.synonyms.back().value = std::move(value);
+  config.value = config.synonyms.front().value;
+}
+
+/// The group's stored choice counts before the clients that it has now.
+share_client_kind defaults_of_group(const config_overrides& own, share_client_kind clients) {
+  if (!own.contains(share_defaults_config))
+    return clients;
+  return is_set(own, share_defaults_config) ? share_client_kind::troupe_worker : share_client_kind::kafka;
+}
+
+bool uses_failed_jobs_topic(const metadata_image& image, const config_overrides& own, share_client_kind defaults) {
+  return defaults == share_client_kind::troupe_worker && image.level() >= metadata_level::failed_jobs_topics
+         && dead_letter_topic_of(own).empty() && !is_set(own, share_discard_config);
+}
+
 } // namespace
 
 const config_option* find_group_option(std::string_view name) {
@@ -175,17 +200,27 @@ const config_overrides& group_overrides(const metadata_image& image, const std::
 }
 
 result<std::vector<effective_config>> describe_group_configs(const metadata_image& image, const std::string& group,
-                                                             const broker_settings& node) {
+                                                             const broker_settings& node, share_client_kind clients) {
   if (group.empty() || group.size() > INT16_MAX)
     return fail(errc::invalid_request, "a group id has 1 to 32767 bytes");
+  auto own = group_overrides(image, group);
+  const auto defaults = defaults_of_group(own, clients);
+  const auto has_default_topic = uses_failed_jobs_topic(image, own, defaults);
+  if (has_default_topic) // an empty name is how some clients unset it
+    own.erase(std::string{dead_letter_topic_config});
   std::vector<effective_config> all;
   for (const auto& option : group_options())
-    all.push_back(resolve_group_option(option, group_overrides(image, group), node));
-  if (!follows_kafka_rules(image, dead_letter_topic_of(group_overrides(image, group)))) {
-    auto& copies = *std::ranges::find(all, find_group_option(dead_letter_copy_config), &effective_config::option);
-    copies.synonyms.back().value = "true";
-    copies.value = copies.synonyms.front().value;
-  }
+    all.push_back(resolve_group_option(option, own, node));
+  if (defaults != share_client_kind::kafka)
+    set_group_default(all, share_isolation_config, "read_committed");
+  if (has_default_topic)
+    set_group_default(all, dead_letter_topic_config, failed_jobs_topic(image, group));
+  if (has_default_topic || !follows_kafka_rules(image, dead_letter_topic_of(own)))
+    set_group_default(all, dead_letter_copy_config, "true");
+  if (image.level() < metadata_level::failed_jobs_topics) // so a client can tell whether it may set them
+    std::erase_if(all, [](const effective_config& one) {
+      return one.option->name == share_defaults_config || one.option->name == share_discard_config;
+    });
   return all;
 }
 
@@ -206,6 +241,9 @@ result<void> validate_group_configs(const config_overrides& configs, const broke
       return valid;
     values[option.is.name] = to_int64(config.value).value_or(0);
   }
+  if (is_set(configs, share_discard_config) && !dead_letter_topic_of(configs).empty())
+    return fail(errc::invalid_config, std::string{share_discard_config} + " = true contradicts "
+                                          + std::string{dead_letter_topic_config} + "; unset one of them");
   for (auto [interval, timeout] : {std::pair{consumer_heartbeat_interval_config, consumer_session_timeout_config},
                                    std::pair{share_heartbeat_interval_config, share_session_timeout_config},
                                    std::pair{streams_heartbeat_interval_config, streams_session_timeout_config}})

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 
 namespace troupe::metadata {
 
@@ -25,7 +26,8 @@ error unknown_group_option(std::string_view name, bool with_hint, std::string_vi
 const config_overrides& group_overrides(const metadata_image& image, const std::string& group);
 /// Every config, whether or not the group exists. Error invalid_request: not a valid group id.
 result<std::vector<effective_config>> describe_group_configs(const metadata_image& image, const std::string& group,
-                                                             const broker_settings& node);
+                                                             const broker_settings& node,
+                                                             share_client_kind clients = share_client_kind::kafka);
 /// Error invalid_config: a value is outside the node's bounds, or heartbeats would not keep a session alive.
 result<void> validate_group_configs(const config_overrides& configs, const broker_settings& node);
 

@@ -3,6 +3,7 @@
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/image.hpp"
 
@@ -26,8 +27,10 @@ std::int64_t shortened_pause(const share_config& config, std::int64_t failures, 
 
 } // namespace
 
-share_config share_config_of(const metadata_image& image, const std::string& group, const broker_settings& node) {
-  const auto all = describe_group_configs(image, group, node).value();
+share_config share_config_of(const metadata_image& image, const std::string& group, const broker_settings& node,
+                             share_client_kind clients) {
+  const auto all = describe_group_configs(image, group, node, clients).value();
+  const auto& own = group_overrides(image, group);
   auto value = [&](std::string_view name) {
     return strings::trim(std::ranges::find(all, name, [](const auto& one) { return one.option->name; })->value);
   };
@@ -35,15 +38,19 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
   return {.lock_ms = number("share.record.lock.duration.ms"),
           .delivery_limit = number(share_delivery_limit_config),
           .record_locks_max = number("share.partition.max.record.locks"),
-          .reads_committed = value("share.isolation.level") == "read_committed",
+          .reads_committed = value(share_isolation_config) == "read_committed",
           .allows_renewal = to_flag(value("share.renew.acknowledge.enable")),
           .starts_at_earliest = value(share_offset_reset_config) == "earliest",
           .start_age_ms = parse_start_age(value(share_offset_reset_config)),
           .backoff_ms = number("share.delivery.backoff.ms"),
           .backoff_max_ms = number("share.delivery.backoff.max.ms"),
           .dead_letter_topic = std::string{value(dead_letter_topic_config)},
-          .has_own_limit = group_overrides(image, group).contains(share_delivery_limit_config),
-          .stores_spent_and_lost = image.level() >= metadata_level::lost_job_counts};
+          .has_own_limit = own.contains(share_delivery_limit_config),
+          .stores_spent_and_lost = image.level() >= metadata_level::lost_job_counts,
+          .has_own_start = own.contains(share_offset_reset_config),
+          .uses_failed_jobs_topic = dead_letter_topic_of(own).empty() && !value(dead_letter_topic_config).empty(),
+          .lacks_stored_defaults = clients == share_client_kind::troupe_worker && !own.contains(share_defaults_config)
+                                   && image.level() >= metadata_level::failed_jobs_topics};
 }
 
 std::int64_t share_config::backoff_after(std::int64_t failures) const {
@@ -62,6 +69,12 @@ std::int64_t share_config::shortest_pauses_after(std::int64_t failures) const {
   for (std::int64_t failure = 1; failure <= std::min(failures, doublings_max); ++failure)
     sum_ms += pause_ms(failure);
   return sum_ms + std::max<std::int64_t>(failures - doublings_max, 0) * pause_ms(doublings_max);
+}
+
+std::int64_t share_config::counted_pauses_ms(std::int64_t failures, std::int64_t failing_ms) const {
+  const auto paused_ms = std::max(shortest_pauses_after(failures), failures); // also pauses of 0 come to an end
+  // The real pauses were shorter if the back-off has been raised since, or if the caller may not read it.
+  return std::min(paused_ms, failing_ms);
 }
 
 std::optional<std::int64_t> parse_start_age(std::string_view input) {

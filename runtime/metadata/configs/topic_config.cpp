@@ -1,6 +1,7 @@
 #include "runtime/metadata/configs/topic_config.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -239,7 +240,8 @@ std::vector<effective_config> topic_defaults::describe(const config_overrides& t
     });
     if (option.name == "min.insync.replicas")
       shown.synonyms.back().value = std::to_string(effective_min_insync({}, replication_factor));
-    shown.read_only = option.name == owner_key; // so MirrorMaker 2 does not copy it to Apache Kafka
+    // So MirrorMaker 2 does not copy them to Apache Kafka.
+    shown.read_only = option.name == owner_key || is_failed_jobs_key(option.name);
     shown.value = shown.synonyms.front().value;
     shown.source = shown.synonyms.front().source;
   }

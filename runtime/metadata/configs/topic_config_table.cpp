@@ -2,6 +2,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -117,6 +118,14 @@ constexpr topic_row topic_table[] = {
           "true makes this a dead-letter topic of share groups under Kafka's rules, and false refuses dead letters. "
           "Unless it is set, the topic gets whole records."),
      ""},
+    {.is = words(failed_jobs_group_key, text, "", "", full,
+                 "The share group whose failed jobs the topic holds. Troupe sets it, and no change of configs removes "
+                 "it."),
+     .since = metadata_level::failed_jobs_topics},
+    {.is = words(failed_jobs_sources_key, list, "", "", full,
+                 "The topics that its failed jobs come from. A client may read the topic only if it may read all of "
+                 "them. Troupe sets it."),
+     .since = metadata_level::failed_jobs_topics},
     {number("file.delete.delay.ms", int64, "60000", 0, any64, none,
             "Delay before a removed segment file is deleted. Troupe's readers do not need one."),
      "log.segment.delete.delay.ms"},

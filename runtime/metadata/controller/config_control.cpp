@@ -4,8 +4,10 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/controller/declaration_control.hpp"
@@ -217,7 +219,13 @@ error config_control::alter_topic(const altered_resource& wanted) {
   option_owner owner{known->configs,
                      config().defaults.describe(known->configs, factor, image().overrides_of(config().self)),
                      find_topic_option, unknown_topic_option, into().gives_hints()};
-  auto after = changed(owner, wanted);
+  for (const auto& change : wanted.changes)
+    if (is_failed_jobs_key(change.key) && change.operation == config_operation::remove
+        && known->configs.contains(change.key))
+      return {errc::invalid_config, change.key + " cannot be removed: it stays until the topic is deleted"};
+  auto after = changed(owner, wanted).and_then([known](config_overrides made) {
+    return keeping_failed_jobs_configs(known->configs, std::move(made));
+  });
   if (!after)
     return std::move(after).error();
   if (auto valid = validate_topic_options(*after, into().gives_hints()); !valid)
@@ -259,6 +267,10 @@ error config_control::alter_group(const altered_resource& wanted) {
   if (after->contains(dead_letter_copy_config) && !has_kafka_dead_letters(image().features()))
     return {errc::invalid_config,
             std::string{dead_letter_copy_config} + " requires share.version 2: " + std::string{finalize_upgrade_hint}};
+  for (const auto key : {share_defaults_config, share_discard_config})
+    if (after->contains(key) && image().level() < metadata_level::failed_jobs_topics)
+      return {errc::invalid_config,
+              std::string{key} + " requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
   if (auto valid = validate_group_configs(*after, config().defaults.node()); !valid)
     return std::move(valid).error();
   for_each_difference(owner.current, *after, [&](auto& key, auto value) {
@@ -340,6 +352,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return std::move(actor).error();
     if (!actor->replies.empty() && image().level() < metadata_level::recorded_owners)
       return {errc::invalid_config, "replies requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
+    if (actor->retry_for_ms > 0 && image().level() < metadata_level::failed_jobs_topics)
+      return {errc::invalid_config, "retry.for.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     after = to_configs(*actor);
