@@ -23,6 +23,7 @@ storage::log_options log_options_of(const metadata::topic_options& topic, storag
   // Without "delete" in cleanup.policy nothing expires.
   options.retention_ms = topic.cleanup_delete ? topic.retention_ms : -1;
   options.retention_bytes = topic.cleanup_delete ? topic.retention_bytes : -1;
+  options.retention_counts_from_write = topic.retention_counts_from_write;
   if (topic.remote_storage) {
     options.retention_ms = topic.cleanup_delete ? topic.local_retention_ms : -1;
     options.retention_bytes = topic.cleanup_delete ? topic.local_retention_bytes : -1;

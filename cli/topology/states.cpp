@@ -1,6 +1,7 @@
 #include "cli/topology/states.hpp"
 #include "actors/operations/restore/restore_plan.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/masked_options.hpp"
@@ -92,6 +93,9 @@ struct cluster_state_reader {
           continue; // `troupe restore` has set it, so the file does not reset it
         if (entry.name == metadata::owner_key && !desired.topics.at(name).configs.contains(entry.name))
           continue; // it stays with the topic
+        if (entry.name == metadata::retention_from_key && entry.value == metadata::retention_from_write
+            && !desired.topics.at(name).configs.contains(entry.name))
+          continue; // the controller has set it for an actor's outputs
         auto is_override = entry.source == config_source::topic;
         if (is_override)
           topic.overrides[entry.name] = entry.value.value_or("");

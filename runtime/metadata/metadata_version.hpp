@@ -28,9 +28,10 @@ enum class metadata_level : std::int16_t {
   stored_time_floor = 15, ///< actors commit the time below which their outputs do not go
   script_secrets = 15,    ///< scripts have options.secret_files
 
-  recorded_owners = 16,    ///< topics, users, ACLs and quotas have an owner
-  masked_headers = 16,     ///< listings mask the headers of actors, so these may have any name
-  failed_jobs_topics = 16, ///< share groups may have Troupe's defaults, and queue actors retry.for.ms
+  recorded_owners = 16,      ///< topics, users, ACLs and quotas have an owner
+  masked_headers = 16,       ///< listings mask the headers of actors, so these may have any name
+  failed_jobs_topics = 16,   ///< share groups may have Troupe's defaults, and queue actors retry.for.ms
+  retention_from_write = 16, ///< topics have the config retention.from
   latest = 16,
 };
 

@@ -147,6 +147,8 @@ offset retained_start(const manifest& listed, offset start, storage::retention_l
   auto log_bytes = local_bytes + (parts.empty() ? 0 : summary_of(parts).data_bytes);
   for (const auto& one : parts) {
     auto newest = one.max_timestamp == no_timestamp ? one.uploaded_at : one.max_timestamp;
+    if (limits.counts_from_write)
+      newest = std::max(newest, one.uploaded_at);
     if (one.is_page || !limits.expires(newest, one.data_bytes, log_bytes, now))
       break;
     start = one.end;

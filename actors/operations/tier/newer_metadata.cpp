@@ -170,6 +170,8 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
       continue;
     if (metadata::is_failed_jobs_key(one.name)) // only the controller changes them
       continue;
+    if (one.name == metadata::retention_from_key && !value) // or than the actor that writes to the topic
+      continue;
     const auto stays = is_kept || (keeps_retention && is_retention_limit(one.name));
     if (is_taken_config(one.name) && (!stays || longer.contains(one.name)))
       changes.emplace_back(one.name, value);

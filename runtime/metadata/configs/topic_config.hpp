@@ -38,6 +38,10 @@ bool always_syncs(std::string_view topic_name);
 /// Error invalid_config if the overrides turn write caching on for such a topic.
 result<void> check_write_caching(std::string_view topic_name, const config_overrides& overrides);
 
+/// The controller sets it to `write` in the topics that actors write to.
+constexpr std::string_view retention_from_key = "retention.from";
+constexpr std::string_view retention_from_write = "write";
+
 enum class timestamp_type : std::uint8_t { create_time, log_append_time };
 /// `producer`: keep what the producer chose.
 enum class compression_option : std::uint8_t { producer, uncompressed, gzip, snappy, lz4, zstd };
@@ -90,6 +94,7 @@ struct topic_options {
   subject_strategy key_subject_strategy = subject_strategy::topic_name;
   subject_strategy value_subject_strategy = subject_strategy::topic_name;
   bool read_verification = true;
+  bool retention_counts_from_write = false;
 
   friend bool operator==(const topic_options&, const topic_options&) = default;
 };

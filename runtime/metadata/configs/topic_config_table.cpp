@@ -60,6 +60,10 @@ void set_timestamp_type(topic_options& to, std::string_view value) {
       strings::trim(value) == "LogAppendTime" ? timestamp_type::log_append_time : timestamp_type::create_time;
 }
 
+void set_retention_from(topic_options& to, std::string_view value) {
+  to.retention_counts_from_write = strings::trim(value) == retention_from_write;
+}
+
 constexpr std::string_view topic_name_strategy = "io.confluent.kafka.serializers.subject.TopicNameStrategy";
 constexpr std::string_view subject_strategies = "io.confluent.kafka.serializers.subject.RecordNameStrategy,"
                                                 "io.confluent.kafka.serializers.subject.TopicNameStrategy,"
@@ -219,6 +223,13 @@ constexpr topic_row topic_table[] = {
     {number("retention.bytes", int64, of_node, -1, any64, full,
             "The size of a partition beyond which its oldest segments are deleted; -1: no limit."),
      "log.retention.bytes", &topic_options::retention_bytes, &node_options::log_retention_bytes},
+    {words(retention_from_key, text, "timestamp", "timestamp,write", full,
+           "What retention.ms counts from: a record's timestamp, or its write if that is later. Troupe sets write in "
+           "the topics that actors write to."),
+     "",
+     set_retention_from,
+     {},
+     metadata_level::retention_from_write},
     {number("retention.ms", int64, of_node, -1, any64, full,
             "Records older than this are deleted, by whole segments; -1 keeps them forever."),
      "log.retention.ms", &topic_options::retention_ms, &node_options::log_retention_ms},

@@ -11,6 +11,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/controller/declaration_control.hpp"
+#include "runtime/metadata/controller/output_retention.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -228,6 +229,7 @@ error config_control::alter_topic(const altered_resource& wanted) {
   });
   if (!after)
     return std::move(after).error();
+  after = with_output_retention(image(), wanted.name, std::move(*after));
   if (auto valid = validate_topic_options(*after, into().gives_hints()); !valid)
     return std::move(valid).error();
   if (const auto named = after->find(owner_key); named != after->end() && !is_owner_of(named->second, wanted.name))
@@ -360,6 +362,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
   }
   if (*after == owner.current)
     return {};
+  if (image().level() >= metadata_level::retention_from_write)
+    add(output_retention_records(image(), {{wanted.name, *after}}));
   add({actor_record{wanted.name, {after->begin(), after->end()}}});
   declaration_control{into()}.end_grants(wanted.name, owner.current, *after);
   return {};

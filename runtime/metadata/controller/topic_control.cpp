@@ -5,6 +5,7 @@
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/controller/output_retention.hpp"
 #include "runtime/metadata/controller/placement.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
@@ -215,6 +216,7 @@ created_topic topic_control::create_one(const new_topic& wanted, bool repeated) 
   if (auto allowed = check_tiering(wanted.name, {}, *overrides, config().defaults, image().overrides_of(config().self));
       !allowed)
     return refuse(std::move(allowed).error());
+  overrides = with_output_retention(image(), wanted.name, std::move(*overrides));
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());

@@ -31,6 +31,7 @@ struct log_options {
   std::function<bool()> prefers_bypass = {};
   std::uint64_t small_straight_bytes = 12 * limits::kib;
   std::uint64_t cached_straight_bytes = 64 * limits::kib; ///< likewise after append_cached(): no producer waits
+  bool retention_counts_from_write = false;               ///< see retention_limits
   bool packs_producers = false;                           ///< see producer_state
   bool reports_changes = false; ///< flush requests carry flush_request::changes, not all producers and transactions
 };

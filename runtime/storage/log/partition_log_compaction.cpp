@@ -102,7 +102,7 @@ std::optional<flush_request> partition_log::next_replacement() {
   }
   auto behind = first + part.replaced.size();
   for (auto i = first; i < behind; ++i) // compaction does not make records younger
-    part.segment.appended_at = std::max(part.segment.appended_at, segments_[i].newest_time());
+    part.segment.appended_at = std::max(part.segment.appended_at, retention_of(options_).time_of(segments_[i]));
   if (part.has_records && !part.segment.has_max_timestamp()) // tells it from a segment without records
     part.segment.first_timestamp = part.segment.appended_at;
   flush_request order;

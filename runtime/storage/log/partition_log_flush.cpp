@@ -70,7 +70,7 @@ bool partition_log::has_expired_unflushed(timestamp_ms now) const noexcept {
 /// A segment whose age is not known ages from now on.
 void partition_log::date_segments(timestamp_ms now) noexcept {
   for (auto& segment : segments_)
-    if (segment.newest_time() == no_timestamp)
+    if (segment.appended_at == no_timestamp && (options_.retention_counts_from_write || !segment.has_max_timestamp()))
       segment.appended_at = now;
 }
 
@@ -245,9 +245,7 @@ flush_request partition_log::order_checkpoint() {
 
 std::optional<flush_request> partition_log::expire(timestamp_ms now, offset high_watermark) {
   date_segments(now);
-  return flush_outstanding()
-             ? std::nullopt
-             : order_removal(removable({options_.retention_ms, options_.retention_bytes}, now, high_watermark));
+  return flush_outstanding() ? std::nullopt : order_removal(removable(retention_of(options_), now, high_watermark));
 }
 
 void partition_log::seal_expired(timestamp_ms now) noexcept {

@@ -1,6 +1,7 @@
 // Decides which of a log's oldest segments retention removes. Pure.
 #pragma once
 
+#include "runtime/storage/log/log_options.hpp"
 #include "runtime/storage/log/log_types.hpp"
 
 #include <span>
@@ -11,10 +12,17 @@ namespace troupe::storage {
 struct retention_limits {
   std::int64_t age_ms = -1;
   std::int64_t size_bytes = -1;
+  bool counts_from_write = false; ///< records are never older than their write, whatever their timestamps say
 
+  /// The time that a segment's age counts from; no_timestamp if it is not known.
+  timestamp_ms time_of(const segment_info& segment) const noexcept;
   /// Whether the oldest `part_bytes` of a log of `log_bytes` may go, given the time of their newest record.
   bool expires(timestamp_ms newest, std::uint64_t part_bytes, std::uint64_t log_bytes, timestamp_ms now) const noexcept;
 };
+
+inline retention_limits retention_of(const log_options& options) noexcept {
+  return {options.retention_ms, options.retention_bytes, options.retention_counts_from_write};
+}
 
 /// The records below `before` leave the partition, on every replica and in the object store.
 struct deletion {

@@ -367,7 +367,7 @@ result<std::vector<segment_name>> list_segments(file_system& fs, const std::stri
 void read_append_times(const file_system& fs, const std::string& directory, const topic_partition& partition,
                        partition_checkpoint& state) {
   for (auto& segment : state.segments)
-    if (segment.size_bytes > 0 && !segment.has_max_timestamp())
+    if (segment.size_bytes > 0)
       segment.appended_at = fs.modified_at(segment_path(directory, partition, segment.name()));
 }
 

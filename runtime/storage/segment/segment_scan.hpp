@@ -20,7 +20,7 @@ result<std::vector<topic_partition>> list_partitions(file_system& fs, const std:
 result<std::vector<segment_name>> list_segments(file_system& fs, const std::string& directory,
                                                 const topic_partition& partition);
 
-/// Sets `appended_at` of the segments that have no timestamp to expire by, from their files' modification times.
+/// Sets `appended_at` of the segments from their files' modification times.
 void read_append_times(const file_system& fs, const std::string& directory, const topic_partition& partition,
                        partition_checkpoint& state);
 

@@ -50,7 +50,7 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.uploads =
       wanted.kind == metadata::tier_kind::backup || (options.remote_storage && !options.remote_copy_disable);
   if (options.cleanup_delete)
-    wanted.retention = {options.retention_ms, options.retention_bytes};
+    wanted.retention = {options.retention_ms, options.retention_bytes, options.retention_counts_from_write};
   wanted.stable_end = std::min(replica_.last_stable(), replica_.log().durable_end());
   for (const auto& one : deletions_)
     wanted.start = std::max(wanted.start, one.before);

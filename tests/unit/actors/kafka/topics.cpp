@@ -206,7 +206,7 @@ CAF_TEST(new topics tell what holds for them) {
   CAF_CHECK(!made.topic_id.is_zero());
   CAF_CHECK_EQUAL(made.num_partitions, 2);
   CAF_REQUIRE(made.configs);
-  CAF_CHECK_EQUAL(made.configs->size(), metadata::topic_options_table().size() - 1); // actor.owner needs level 16
+  CAF_CHECK_EQUAL(made.configs->size(), metadata::topic_options_table().size() - 4); // four need level 16
   auto own = std::find_if(made.configs->begin(), made.configs->end(), [](auto& c) { return c.name == "retention.ms"; });
   CAF_CHECK(own->value == "5" && own->config_source == 1);
 }

@@ -179,7 +179,7 @@ CAF_TEST(options are stored and shown with where they come from) {
   auto made = create(configured("t", "retention.ms", "1000"));
   CAF_CHECK(made.what.code == errc::none);
   CAF_CHECK_EQUAL(image().find_topic("t")->configs.at("retention.ms"), "1000");
-  CAF_CHECK_EQUAL(made.configs.size(), topic_options_table().size() - 1); // actor.owner needs level 16
+  CAF_CHECK_EQUAL(made.configs.size(), topic_options_table().size() - 4); // four need level 16
   CAF_CHECK_EQUAL(value_of(made, "retention.ms"), "1000");
   CAF_CHECK_EQUAL(value_of(made, "cleanup.policy"), "delete");
   CAF_CHECK_EQUAL(value_of(made, "min.insync.replicas"), "1");

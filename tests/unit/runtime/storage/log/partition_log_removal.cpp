@@ -31,6 +31,18 @@ CAF_TEST(retention by time removes whole segments but not what is newer) {
   CAF_CHECK(!f.log.expire(timestamp_ms{2'600}, everything));
 }
 
+CAF_TEST(retention from the write keeps old records for the whole time) {
+  log_options options;
+  options.retention_ms = 2'000;
+  options.retention_counts_from_write = true;
+  log_fixture f{options};
+  f.now = timestamp_ms{10'000};
+  f.append({.timestamp = 5});
+  f.flush();
+  CAF_CHECK(!f.log.expire(timestamp_ms{12'000}, everything));
+  CAF_CHECK(f.log.expire(timestamp_ms{12'001}, everything));
+}
+
 CAF_TEST(records without a time expire by when they came) {
   log_options options;
   options.segment_ms = 1'000;

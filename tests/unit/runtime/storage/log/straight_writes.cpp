@@ -384,6 +384,16 @@ CAF_TEST(startup skips abandoned journal batches whose offsets a bypass write ha
   CAF_CHECK(d->journal->ledger().partitions_holding(0).empty());
 }
 
+CAF_TEST(after a restart retention from the write counts from the file) {
+  interrupted node;
+  node.disk.set_modified_at(timestamp_ms{50'000});
+  partition_log log{log_partition(0),
+                    {.retention_ms = 1'000, .retention_counts_from_write = true},
+                    node.open()->partitions.at(log_partition(0))};
+  CAF_CHECK(!log.expire(timestamp_ms{51'000}, everything));
+  CAF_CHECK(log.expire(timestamp_ms{51'001}, everything));
+}
+
 CAF_TEST(after a restart a segment without timestamps is as old as its file) {
   interrupted node;
   auto d = node.open();
