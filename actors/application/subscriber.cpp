@@ -44,7 +44,7 @@ public:
         machine_(step_settings_of(handler_),
                  {.keeps_batches = true, .is_job = true, .commits_manually = what_.commit == commit_policy::manual}),
         driver_(self, children_, writer_, handler_, machine_, [this] { advance(); }) {
-    what_.fetching = worker::processor_consumer_options(std::move(what_.fetching));
+    what_.fetching = worker::step_consumer_options(std::move(what_.fetching));
     what_.fetching.assignments.clear();
   }
 

@@ -19,7 +19,7 @@ result<void> copy_outcome(const changelog_copy& copy) {
 
 } // namespace
 
-client::consumer_options processor_consumer_options(client::consumer_options options) {
+client::consumer_options step_consumer_options(client::consumer_options options) {
   options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the maximum
   // Records that arrive singly are a batch each, and must still fill the window of prepare() and share commits.
   if (options.max_unanswered_batches == client::consumer_options{}.max_unanswered_batches)
@@ -29,7 +29,7 @@ client::consumer_options processor_consumer_options(client::consumer_options opt
 
 result<client::consumer_actor> spawn_reader(caf::event_based_actor* self, const cluster_access& cluster,
                                             std::vector<client::assignment> assignments, bool is_merged) {
-  auto options = processor_consumer_options({.assignments = std::move(assignments)});
+  auto options = step_consumer_options({.assignments = std::move(assignments)});
   if (is_merged)
     options.max_partition_fetch_bytes =
         std::clamp<std::size_t>(merged_fetch_bytes / options.assignments.size(), 16 * limits::kib, limits::mib);

@@ -10,8 +10,8 @@
 
 namespace troupe::worker {
 
-/// Of the consumer in front of a processor, which times its handler itself.
-client::consumer_options processor_consumer_options(client::consumer_options options);
+/// Of the consumer in front of a step_driver, which times its handler itself.
+client::consumer_options step_consumer_options(client::consumer_options options);
 /// A read_committed consumer that hands its batches to `self`. `is_merged`: each partition may hold a few fetches.
 result<client::consumer_actor> spawn_reader(caf::event_based_actor* self, const cluster_access& cluster,
                                             std::vector<client::assignment> assignments, bool is_merged = false);

@@ -115,7 +115,7 @@ void caf_handler::accept_turns() {
                                                             ? self->make_response_promise()
                                                             : caf::response_promise{}});
     if (!state_.progress.has_turn.exchange(true))
-      host_.self->send(host_.processor, turn_wanted{});
+      host_.self->send(host_.owner, turn_wanted{});
     return caf::result<caf::message>{caf::delegated<caf::message>{}};
   });
 }
@@ -185,7 +185,7 @@ void caf_handler::on_down(const caf::down_msg& down) {
   // There may be no further record to reveal it.
   if (state_.settings.has_stores && (state_.settings.definition.inputs.empty() || state_.progress.has_late_use)) {
     state_.progress.has_turn = true;
-    host_.self->send(host_.processor, turn_wanted{});
+    host_.self->send(host_.owner, turn_wanted{});
   }
 }
 

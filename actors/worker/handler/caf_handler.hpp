@@ -17,7 +17,7 @@ class caf_handler final : public troupe::detail::any_handler {
 public:
   struct host {
     caf::event_based_actor* self;
-    caf::actor processor;
+    caf::actor owner;
     /// The response has arrived. finish_call() must follow.
     std::function<void()> resume;
     /// The actor has crashed the process during a call. It is called on another thread, and may be empty.

@@ -35,12 +35,12 @@ constexpr auto handler_failed = "the handler has failed";
 
 std::atomic<int> handlers_with_own_thread{0};
 
-void announce_crash(const caf::actor& processor, handler_crashed crash) {
+void announce_crash(const caf::actor& owner, handler_crashed crash) {
   auto where = crash.input ? "at " + crash.input->to_string() + " offset " + std::to_string(crash.record_offset)
                            : "outside a record";
   const auto& calls = crash.of->settings;
   auto signal = crash.report->signal;
-  caf::anon_send(processor, std::move(crash));
+  caf::anon_send(owner, std::move(crash));
   spdlog::error("actor {}: instance {} crashed the process with signal {} {}", calls.definition.name, calls.instance,
                 signal, where);
 }
@@ -88,7 +88,7 @@ private:
       return;
     state_.event_time().end_step(wall_now(state_));
     undecodable_.report(state_);
-    self_->send(settings_.processor, std::exchange(step_, {}));
+    self_->send(settings_.owner, std::exchange(step_, {}));
   }
 
   void run_or_fail() {
@@ -131,18 +131,17 @@ private:
       crash.input = step_.cursor->input();
       crash.record_offset = step_.cursor->position().next.value();
     }
-    announce_crash(settings_.processor, std::move(crash));
+    announce_crash(settings_.owner, std::move(crash));
   }
 
   prepare_pool::callee as_callee() const {
-    return {
-        handler_,
-        [processor = settings_.processor, state = settings_.state](const message& input, const crash_report& report) {
-          const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
-          announce_crash(processor, {state.get(), from, input.offset(), report, true});
-        },
-        [state = settings_.state](const message& input) { return as_handled(*state, input); },
-        [state = settings_.state](const message& input) { return request_row_of(state->settings, input); }};
+    return {handler_,
+            [owner = settings_.owner, state = settings_.state](const message& input, const crash_report& report) {
+              const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
+              announce_crash(owner, {state.get(), from, input.offset(), report, true});
+            },
+            [state = settings_.state](const message& input) { return as_handled(*state, input); },
+            [state = settings_.state](const message& input) { return request_row_of(state->settings, input); }};
   }
 
   void run_or_refuse() {
@@ -197,7 +196,7 @@ private:
   void create_handler() {
     handler_ = settings_.type.create();
     if (const auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
-      caf_handler::host host{self_, settings_.processor, [this] { resume(); }, {}};
+      caf_handler::host host{self_, settings_.owner, [this] { resume(); }, {}};
       if (settings_.has_own_thread)
         host.on_crash = [this](const crash_report& report) { on_crash(report); };
       const auto adapter = std::make_shared<caf_handler>(std::move(host), state_, spawning->spawn);

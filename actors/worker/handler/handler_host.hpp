@@ -1,4 +1,4 @@
-// The only actor that calls the user's code. It runs one step at a time and returns it to the processor.
+// The only actor that calls the user's code. It runs one step at a time and returns it to the owner.
 #pragma once
 
 #include "actors/worker/any_thread/crash_guard.hpp"
@@ -12,7 +12,7 @@
 
 namespace troupe::worker {
 
-/// To the processor. The process ends when all copies of `report` are gone, or after crash_grace_ms.
+/// To the owner. The process ends when all copies of `report` are gone, or after crash_grace_ms.
 struct handler_crashed {
   const call_state* of = nullptr;
   std::optional<client::named_partition> input{}; ///< empty outside a record
@@ -25,7 +25,7 @@ struct handler_crashed {
 struct handler_host_settings {
   handler_type type;
   std::shared_ptr<call_state> state;
-  caf::actor processor;
+  caf::actor owner;                         ///< the instance, consumer or queue worker that sends the steps
   bool has_own_thread = true;               ///< false: it runs on the scheduler, as in a simulation
   std::shared_ptr<prepare_pool> prepared{}; ///< null: prepare() is called at the record's turn
 };

@@ -76,8 +76,6 @@ void rescale_gate::poll() {
                });
 }
 
-/// With lanes, a later record could overtake in the repartition topic, so all instances must have handled theirs. One
-/// that has found that has dropped its cuts, and may have forwarded further records since.
 bool rescale_gate::has_passed(client::offset_map commits, const partition_offsets& ends) {
   const auto backlog = backlog_of_stage(commits, stages_.begin()->first, ends);
   instance_.history->status->update([backlog](instance_status& status) { status.rescale_backlog = backlog; });
@@ -86,15 +84,12 @@ bool rescale_gate::has_passed(client::offset_map commits, const partition_offset
   const auto has_lanes = instance_.actor->has_lanes();
   if (!forwarded_ends_ || has_lanes) // a record may pass through several former homes
     forwarded_ends_ = ends;
-  auto is_handled = true;
-  std::set<partition_id> in_stage;
-  for (const auto& [input, end] : *forwarded_ends_)
-    if (input.topic == instance_.actor->definition.inputs.back())
-      is_handled &= std::max(commits[input].next, offset{0}) >= end
-                    || (!has_lanes && input.partition.value() != instance_.number);
-    else if (parse_input_mark(commits[input].metadata).cuts.contains(stages_.begin()->first))
-      in_stage.insert(input.partition);
-  return is_handled || (has_lanes && std::ssize(in_stage) < instance_.homes);
+  return may_pass_stage({.stage = stages_.begin()->first,
+                         .repartition_topic = instance_.actor->definition.inputs.back(),
+                         .instance = instance_.number,
+                         .homes = instance_.homes,
+                         .has_lanes = has_lanes},
+                        std::move(commits), *forwarded_ends_);
 }
 
 } // namespace troupe::worker

@@ -44,6 +44,20 @@ std::int64_t backlog_of_stage(const client::offset_map& commits, std::int32_t st
   return backlog;
 }
 
+bool may_pass_stage(const reached_stage& reached, client::offset_map commits, const partition_offsets& ends) {
+  auto is_handled = true;
+  std::set<partition_id> in_stage;
+  for (const auto& [input, end] : ends) {
+    if (input.topic != reached.repartition_topic) {
+      if (parse_input_mark(commits[input].metadata).cuts.contains(reached.stage))
+        in_stage.insert(input.partition);
+    } else if (reached.has_lanes || input.partition.value() == reached.instance) {
+      is_handled &= std::max(commits[input].next, offset{0}) >= end;
+    }
+  }
+  return is_handled || (reached.has_lanes && std::ssize(in_stage) < reached.homes);
+}
+
 void cut_finder::add(offset at, std::string_view key) {
   if (home_of(key, former_count_) == partition_)
     return;

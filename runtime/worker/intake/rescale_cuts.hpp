@@ -33,6 +33,21 @@ void add_stage(client::offset_map& commits, std::int32_t stage, const partition_
 /// The number of offsets that are left before the cuts of this stage, in the partitions of `ends`.
 std::int64_t backlog_of_stage(const client::offset_map& commits, std::int32_t stage, const partition_offsets& ends);
 
+/// A stage whose cuts all partitions have reached.
+struct reached_stage {
+  std::int32_t stage = 0;
+  std::string repartition_topic;
+  std::int32_t instance = 0; ///< the one that wants to pass the stage
+  std::int32_t homes = 0;
+  bool has_lanes = false;
+};
+
+/// Whether the instance may read past the cuts: the records that were forwarded up to `ends` are handled.
+///
+/// With lanes, a later record could overtake in the repartition topic, so all instances must have handled theirs. One
+/// that has found that has dropped its cuts, and may have forwarded further records since.
+bool may_pass_stage(const reached_stage& reached, client::offset_map commits, const partition_offsets& ends);
+
 /// Finds the first record of a partition whose producer already knew of the added partitions.
 class cut_finder {
 public:
