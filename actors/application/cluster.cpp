@@ -44,16 +44,21 @@ result<actor_definition> definition_of(const queue_subscription& what) {
     all.add(fail(errc::invalid_argument, "dead_letter_topic: must not be one of the topics"));
   all.add(in_range("workers", what.workers, 1, metadata::find_actor_option("instances")->most));
   all.add(in_range("max_attempts", what.max_attempts, what.max_attempts == 0 ? 0 : 2, INT16_MAX));
+  all.add(in_range("retry_for_ms", what.retry_for_ms, 1, INT64_MAX));
   all.add(in_range("handler_timeout_ms", what.handler_timeout_ms, 1, INT32_MAX));
   return all.outcome().map([&] {
-    return actor_definition{.name = what.group,
-                            .inputs = what.topics,
-                            .max_restarts = what.max_restarts,
-                            .dead_letter_topic = what.dead_letter_topic,
-                            .max_attempts = what.max_attempts,
-                            .handler_timeout_ms = what.handler_timeout_ms,
-                            .mode = actor_mode::queue,
-                            .instances = what.workers};
+    actor_definition definition{.name = what.group,
+                                .inputs = what.topics,
+                                .max_restarts = what.max_restarts,
+                                .dead_letter_topic = what.dead_letter_topic,
+                                .handler_timeout_ms = what.handler_timeout_ms,
+                                .mode = actor_mode::queue,
+                                .instances = what.workers};
+    if (what.max_attempts > 0)
+      definition.max_attempts = what.max_attempts;
+    else
+      definition.retry_for_ms = what.retry_for_ms;
+    return definition;
   });
 }
 

@@ -30,7 +30,7 @@ struct queue_job {
   partition_id partition;
   offset at;
   std::string input{};
-  std::int64_t attempt = record.delivery_count + std::max(record.postponed, 0); ///< from 1, over all deliveries
+  std::int64_t attempt = record.attempt(); ///< from 1, over all deliveries
 };
 
 struct job_effects {

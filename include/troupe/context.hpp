@@ -204,7 +204,7 @@ public:
   /// moved.
   void stop();
 
-  /// In a queue: when this call returns, its record is delivered again instead of accepted, up to the delivery limit.
+  /// In a queue: when this call returns, its record counts as failed, and is retried after a pause.
   void release();
   /// In a queue: when this call returns, its record fails for good and goes to the dead-letter topic, if there is one.
   void reject();

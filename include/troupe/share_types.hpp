@@ -64,6 +64,8 @@ struct acquired_record {
   /// Kafka and Troupe up to 0.9.0.
   std::int64_t paused_ms = 0;
 
+  /// Counts all its deliveries from 1, also those before it was postponed.
+  std::int32_t attempt() const { return delivery_count + (postponed > 0 ? postponed : 0); }
   /// The session has ended or the partition has another leader. The record is delivered again, so it need not be
   /// handled, and acknowledging it fails. An expired lock is noticed only with `renew_locks`.
   bool has_lost_lock() const { return lock_lost && *lock_lost; }

@@ -23,13 +23,19 @@ client::share_options share_options_of(const placed_settings& actor, std::int32_
   return {.group_id = actor.definition.name,
           .topics = actor.definition.inputs,
           .member_id = actor.is_local ? "" : id.to_string(),
-          .renew_locks = true};
+          .renew_locks = true,
+          .postpones = true,
+          .runs_in_parallel = true}; // it holds a whole batch when it dies
 }
 
 queue_settings queue_settings_of(const placed_settings& actor) {
   const auto& definition = actor.definition;
-  return {definition.commit_interval_ms, definition.max_attempts,
-          definition.dead_letter_topic.empty() && !actor.is_local};
+  queue_settings settings{.batch_ms = definition.commit_interval_ms,
+                          .max_attempts = definition.queue_attempts_max(),
+                          .logs_failed_records = !actor.is_local};
+  if (!settings.max_attempts)
+    settings.retry_for_ms = std::int64_t{definition.retry_for_ms};
+  return settings;
 }
 
 class queue_worker {

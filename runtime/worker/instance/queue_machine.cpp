@@ -100,21 +100,31 @@ void queue_machine::commit() {
 std::vector<client::acknowledgement> queue_machine::take_acknowledgements() {
   std::vector<client::acknowledgement> all;
   for (const auto& one : work_.take_verdicts()) {
-    all.push_back({one.input.id, one.type});
-    count(one);
+    all.push_back({one.input.id, acknowledgement_of(one)});
+    count(one.input, all.back().type);
   }
   return all;
 }
 
-void queue_machine::count(const work_list::verdict& one) {
-  if (one.type == client::acknowledge_type::accept) {
+/// After a failed run, the record is postponed instead of released, if its broker can do that.
+client::acknowledge_type queue_machine::acknowledgement_of(const work_list::verdict& one) const {
+  using enum client::acknowledge_type;
+  if (one.type != release || !one.is_failed_run || one.input.postponed < 0)
+    return one.type;
+  return queue_.retry_for_ms && one.input.paused_ms >= *queue_.retry_for_ms ? abandon : postpone;
+}
+
+void queue_machine::count(const client::acquired_record& input, client::acknowledge_type type) {
+  using enum client::acknowledge_type;
+  const auto is_last_attempt = queue_.max_attempts && input.attempt() >= *queue_.max_attempts;
+  if (type == accept) {
     history().failures.succeeded();
     history().status->update([](instance_status& status) { ++status.handled; });
-  } else if (one.type == client::acknowledge_type::reject || one.input.delivery_count == queue_.max_attempts) {
+  } else if (type == reject || type == abandon || is_last_attempt) {
     history().status->update([](instance_status& status) { ++status.dead_letters; });
-    if (queue_.warns_of_discards)
-      emit(effect::warn{"queue " + settings().actor + ": discarding " + id_of_acquired(one.input).to_string()
-                        + ": set dead_letter_topic to keep failed records"});
+    if (queue_.logs_failed_records)
+      emit(effect::warn{"queue " + settings().actor + ": " + id_of_acquired(input).to_string()
+                        + " has failed for good"});
   }
 }
 
@@ -143,7 +153,7 @@ void queue_machine::on_failure(const handler_failure& failure, failure_cause cau
 
 /// The broker counts a delivery for good only once it is released, and it may be about to end with this process.
 void queue_machine::on_crash(const handler_crash&) {
-  work_.failed(client::acknowledge_type::release);
+  work_.crashed();
   if (may_settle())
     work_.settle();
 }

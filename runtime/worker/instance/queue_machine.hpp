@@ -1,5 +1,5 @@
 // The step machine over a queue: one record for each step, and acknowledgements as its commit. The broker counts the
-// attempts.
+// attempts, and a record whose run has failed waits there for the next one.
 #pragma once
 
 #include "runtime/worker/instance/step_machine.hpp"
@@ -8,9 +8,10 @@
 namespace troupe::worker {
 
 struct queue_settings {
-  std::int64_t batch_ms = 100; ///< the time that a batch should take
-  std::int64_t max_attempts = 3;
-  bool warns_of_discards = false;
+  std::int64_t batch_ms = 100;                   ///< the time that a batch should take
+  std::optional<std::int64_t> max_attempts = 3;  ///< the group's delivery limit, if the actor sets it
+  std::optional<std::int64_t> retry_for_ms = {}; ///< without a limit, a record fails once its pauses add up to this
+  bool logs_failed_records = false;
 };
 
 class queue_machine final : public step_machine {
@@ -43,7 +44,8 @@ private:
   bool has_input() const { return work_.has_waiting() && current_phase() < phase::finishing; }
   bool may_settle() const { return !needs_flush() && seen().is_writer_idle; }
   void look_ahead();
-  void count(const work_list::verdict& one);
+  client::acknowledge_type acknowledgement_of(const work_list::verdict& one) const;
+  void count(const client::acquired_record& input, client::acknowledge_type type);
 
   const queue_settings queue_;
   work_list work_;

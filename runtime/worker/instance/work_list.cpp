@@ -38,6 +38,13 @@ void work_list::failed(std::optional<acknowledge_type> type) {
   current_.reset();
 }
 
+void work_list::crashed() {
+  const auto has_record = current_.has_value();
+  failed(acknowledge_type::release);
+  if (has_record)
+    verdicts_.back().is_failed_run = false;
+}
+
 void work_list::output_failed(std::uint64_t id, bool is_blameless) {
   for (auto& [key, one] : handled_)
     if ((key == id || id == all_handled) && is_blameless)
@@ -54,8 +61,8 @@ void work_list::repeat_handled() {
 
 void work_list::release_surplus() {
   for (auto& one : std::exchange(waiting_, {}))
-    if (batch_size_ > 1 && one.delivery_count == 1)
-      verdicts_.push_back({std::move(one), acknowledge_type::release});
+    if (batch_size_ > 1 && one.attempt() == 1)
+      verdicts_.push_back({.input = std::move(one), .type = acknowledge_type::release, .is_failed_run = false});
     else
       waiting_.push_back(std::move(one));
 }

@@ -22,6 +22,7 @@ public:
     client::acquired_record input;
     client::acknowledge_type type = client::acknowledge_type::accept;
     bool must_repeat = false;
+    bool is_failed_run = true; ///< of a release; false if the record has not run, or has crashed the process
   };
 
   /// A batch should take about `batch_ms`, so that a worker does not hoard slow records.
@@ -39,6 +40,8 @@ public:
   std::uint64_t end(client::acknowledge_type type, steady_instant now);
   /// The handler has failed. The current record, if any, gets `type` at once; without a type it waits again.
   void failed(std::optional<client::acknowledge_type> type);
+  /// The handler has crashed the process, so the current record, if any, is released at once.
+  void crashed();
   /// The input is released, or handled again if its own output was not at fault.
   void output_failed(std::uint64_t id, bool is_blameless);
   /// The handled records wait again, because their handler has failed before its flush().

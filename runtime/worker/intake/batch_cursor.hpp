@@ -22,7 +22,7 @@ public:
   /// Only current() is acquired.
   explicit batch_cursor(const client::acquired_record& acquired) : batch_cursor(acquired.batch) {
     at_ = acquired.record;
-    message_.delivery_count_ = acquired.delivery_count;
+    message_.delivery_count_ = acquired.attempt();
   }
   explicit batch_cursor(const input_slice& slice) : batch_cursor(slice.records) {
     at_ = slice.first;
