@@ -71,7 +71,7 @@ public:
                                            .topic_pattern = reading_.pattern,
                                            .renew_locks = true, // the output may be a pager, and a job may be slow
                                            .fetch_max_wait_ms = queue_poll_ms,
-                                           .postpones = options_.jobs != nullptr,
+                                           .postpones = may_fail_records(),
                                            .starts_at_earliest = starts_at_earliest(),
                                            .runs_in_parallel = options_.runs_in_parallel,
                                            .defaults_to_earliest = defaults_to_first_job()},
@@ -94,6 +94,10 @@ public:
   }
 
 private:
+  /// Only then does the group need Troupe's default dead-letter topic.
+  bool may_fail_records() const {
+    return options_.jobs != nullptr || options_.verdict != client::acknowledge_type::accept;
+  }
   bool runs_jobs_to_end() const { return options_.jobs && !reading_.until.empty(); }
 
   /// plan() sets the start of every topic that exists. All records of one that is created later, even under the same

@@ -11,6 +11,7 @@
 #include "cli/topology/own_types.hpp"
 #include "config/node/broker_settings.hpp"
 #include "config/node/listener.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/builtin_plan.hpp"
@@ -91,7 +92,8 @@ struct cluster_state_reader {
         auto is_of_restore = entry.name == metadata::restored_from_key || entry.name == metadata::delete_restored_key;
         if (is_of_restore && !desired.topics.at(name).configs.contains(entry.name))
           continue; // `troupe restore` has set it, so the file does not reset it
-        if (entry.name == metadata::owner_key && !desired.topics.at(name).configs.contains(entry.name))
+        const auto is_of_owner = entry.name == metadata::owner_key || metadata::is_failed_jobs_key(entry.name);
+        if (is_of_owner && !desired.topics.at(name).configs.contains(entry.name))
           continue; // it stays with the topic
         if (entry.name == metadata::retention_from_key && entry.value == metadata::retention_from_write
             && !desired.topics.at(name).configs.contains(entry.name))
