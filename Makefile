@@ -210,7 +210,7 @@ failover: build ## test a cluster under crashes, pauses, power failures and netw
 	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
-upgrade: build ## test a rolling upgrade from the previous release, back and forward again, under load; CASES=15 for one metadata.version
+upgrade: build ## test a rolling upgrade from the previous release, back and forward again, under load; CASES=15 for one metadata.version, or CASES=guides
 	@$(install) upgrade
 	@$(call programs,faults-writer faults-verifier example-event_sourcing)
 	@tests/system/upgrade/run.sh $(CASES)
