@@ -70,13 +70,14 @@ def message_queue(folder):
             return broker.command("consume", topic, "--from-beginning", "--until-end")
         run("message_queue", broker.address, "submit", "twelve", *range(1, 400))
         workers = process.launch([PROGRAMS / "message_queue", broker.address, "work"], folder / "workers.log")
-        process.wait_until(lambda: len(stored("results")) + len(stored("failed-jobs")) >= 400, 60, "all jobs", 0.2)
+        process.wait_until(lambda: "factorizers-failed" in broker.run("topic", "list").out, 60, "a failed job", 0.2)
+        process.wait_until(lambda: len(stored("results")) + len(stored("factorizers-failed")) >= 400, 60, "all jobs", 0.2)
         workers.terminate()
         must(workers.wait(60) == 0, "the workers stop at SIGTERM")
         results = sorted((int(one["key"]), one["value"]) for one in stored("results"))
         must([number for number, _ in results] == list(range(2, 400)), "each job is done once")
         must({(360, "2 * 2 * 2 * 3 * 3 * 5"), (361, "19 * 19"), (397, "397")} <= set(results), "the factors are right")
-        must(sorted(one["value"] for one in stored("failed-jobs")) == ["1", "twelve"], "impossible jobs are dead letters")
+        must(sorted(one["value"] for one in stored("factorizers-failed")) == ["1", "twelve"], "impossible jobs are dead letters")
 
 
 def event_sourcing(folder):

@@ -4,7 +4,7 @@
 //     event_sourcing up event_sourcing.toml
 //     event_sourcing actor ask stock apples 10        receives 10
 //     event_sourcing actor ask stock apples -- -3     ships 3
-//     event_sourcing consume stock-events --from beginning --isolation read_committed
+//     event_sourcing consume stock-events --from beginning
 #include <troupe/boost_codec.hpp>
 #include <troupe/troupe.hpp>
 

@@ -1,5 +1,5 @@
 // A job queue: four workers share one partition, and a slow or failing job holds up no other. Start `work` as often as
-// you like. Jobs that cannot be done end up in the topic "failed-jobs".
+// you like. Jobs that cannot be done end up in the topic "factorizers-failed".
 //
 //     message_queue 127.0.0.1:9092 work
 //     message_queue 127.0.0.1:9092 submit 360 1000003 0 twelve
@@ -8,7 +8,7 @@
 #include <iostream>
 #include <syncstream>
 
-/// Returning accepts the job, once its result is written. An exception would release it for another attempt.
+/// Returning accepts the job, once its result is written. An exception would have it retried after a pause.
 void factorize(const troupe::message& job, troupe::context& context) {
   auto rest = job.value<std::uint64_t>(); // a value that does not decode is rejected
   if (rest < 2)
@@ -27,8 +27,7 @@ void factorize(const troupe::message& job, troupe::context& context) {
 }
 
 troupe::result<void> work(const troupe::cluster& cluster) {
-  auto workers = cluster.work(
-      {.group = "factorizers", .topics = {"jobs"}, .workers = 4, .dead_letter_topic = "failed-jobs"}, factorize);
+  auto workers = cluster.work({.group = "factorizers", .topics = {"jobs"}, .workers = 4}, factorize);
   return workers.run_until_signal();
 }
 
@@ -45,7 +44,7 @@ int main(int argc, char** argv) {
     return 2;
   }
   troupe::cluster cluster{argv[1]};
-  for (const auto* topic : {"jobs", "results", "failed-jobs"}) {
+  for (const auto* topic : {"jobs", "results"}) {
     auto created = troupe::admin_client{cluster}.create_topic({.name = topic, .partitions = 1});
     if (!created && created.error() != troupe::errc::topic_already_exists)
       return troupe::exit_status(created);
