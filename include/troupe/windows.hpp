@@ -56,6 +56,8 @@ public:
   bool add(std::string_view key, const message& input, context& in, const aggregator& aggregate,
            const bounds& given = {}) const;
   void apply_options(context& in) const;
+  /// The idle time then applies only while the records are live, so that a pause in an import closes no window.
+  void idle_only_when_live() { idles_only_when_live_ = true; }
   void visit_open(std::string_view key, context& in, const std::function<void(const window&)>& visit) const;
 
 private:
@@ -64,6 +66,7 @@ private:
   std::int64_t size_ms_;
   std::int64_t advance_ms_;
   window_options options_;
+  bool idles_only_when_live_ = false;
 };
 
 template <class Value>

@@ -74,6 +74,9 @@ constexpr std::array actor_option_rows{
                  "the default is input."),
     actor_choice(actor_wait_for_upstream_key, "false,true",
                  "Whether a record waits until the actors that write the inputs have passed on all earlier records."),
+    actor_number("max.wait.ms", "0", 0, INT32_MAX,
+                 "Records, timers and windows stop waiting for an input or an earlier actor that has made no progress "
+                 "for this long. With 0, they wait without limit."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -90,7 +93,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
   }(a.type, a.inputs, a.outputs, a.replies, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart,
     a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.retry_for_ms,
     a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
-    a.timestamps, a.wait_for_upstream, a.principal, a.paused, a.restart_epoch);
+    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>
@@ -161,6 +164,8 @@ result<void> check_actor_mode(const actor_definition& actor) {
   if (actor.moves_warm())
     return fail(errc::invalid_config, std::string{actor.standbys > 0 ? "standbys" : "store"}
                                           + " does not apply to a queue, which has no state");
+  if (actor.max_wait_ms > 0)
+    return fail(errc::invalid_config, "max.wait.ms does not apply to a queue, which keeps no order");
   if (actor.wait_for_upstream)
     return fail(errc::invalid_config, "wait.for.upstream does not apply to a queue, which keeps no order");
   if (actor.guarantee != actor_guarantee::at_least_once)

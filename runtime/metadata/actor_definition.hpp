@@ -66,6 +66,7 @@ struct actor_definition {
   defaulted<bool> wait_for_upstream = {};
   std::vector<std::string> replies = {};     ///< those of the outputs that a reply-to header may name
   defaulted<std::int64_t> retry_for_ms = {}; ///< of a queue; 0: max_attempts applies instead
+  std::int64_t max_wait_ms = 0; ///< for an input, instance or earlier actor that makes no progress; 0: no limit
 
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
@@ -80,6 +81,9 @@ struct actor_definition {
   std::int64_t store_limit_bytes() const noexcept {
     return store == actor_store::disk && store_max_bytes == actor_definition{}.store_max_bytes ? INT64_MAX
                                                                                                : store_max_bytes;
+  }
+  std::optional<std::int64_t> wait_limit_ms() const noexcept {
+    return max_wait_ms > 0 ? std::optional{max_wait_ms} : std::nullopt;
   }
   bool is_queue() const noexcept { return mode == actor_mode::queue; }
   /// The delivery limit that a queue gives its group. Nothing if it retries a job for retry_for_ms instead.

@@ -32,6 +32,7 @@ enum class metadata_level : std::int16_t {
   masked_headers = 16,       ///< listings mask the headers of actors, so these may have any name
   failed_jobs_topics = 16,   ///< share groups may have Troupe's defaults, and queue actors retry.for.ms
   retention_from_write = 16, ///< topics have the config retention.from
+  limited_waits = 16,        ///< actors have max.wait.ms
   latest = 16,
 };
 

@@ -25,6 +25,18 @@ result<client::offset_map> commits_in(const result<wire::offset_fetch_response>&
   return std::move(all.front().offsets);
 }
 
+result<pending_work> work_in(const result<wire::read_actor_response>& response) {
+  if (!response)
+    return fail(response.error().code, response.error().detail);
+  if (!response->rows.empty())
+    return decode_pending_work(response->rows[0].value.view());
+  const auto code = static_cast<wire::error_code>(response->error_code);
+  if (code == wire::error_code::invalid_request) // it has no stores
+    return pending_work{};
+  return fail(code == wire::error_code::topic_authorization_failed ? errc::permission_denied : errc::busy,
+              "cannot ask the source");
+}
+
 } // namespace
 
 client::partition_set all_partitions_of(const metadata::metadata_image& image, std::span<const std::string> topics) {
@@ -84,7 +96,7 @@ void list_commits(caf::event_based_actor* self, const cluster_access& cluster, c
 }
 
 void ask_source(caf::event_based_actor* self, const cluster_access& cluster, const std::string& actor,
-                const std::function<void(const std::optional<pending_work>&)>& done) {
+                const std::function<void(const result<pending_work>&)>& done) {
   const wire::read_actor_request request{.actor = actor,
                                          .kind = wire::actor_read::scan,
                                          .instance = 0,
@@ -92,10 +104,7 @@ void ask_source(caf::event_based_actor* self, const cluster_access& cluster, con
                                          .max_wait_ms = progress_request_timeout_ms / 2};
   request_in<wire::read_actor_response>(
       self, cluster, client::destination::any_broker(), request, {.timeout_ms = progress_request_timeout_ms},
-      [done](const result<wire::read_actor_response>& response) {
-        done(response && !response->rows.empty() ? std::optional{decode_pending_work(response->rows[0].value.view())}
-                                                 : std::nullopt);
-      });
+      [done](const result<wire::read_actor_response>& response) { done(work_in(response)); });
 }
 
 } // namespace troupe::worker

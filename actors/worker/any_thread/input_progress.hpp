@@ -31,8 +31,8 @@ void list_ends(caf::event_based_actor* self, const cluster_access& cluster, cons
 void list_commits(caf::event_based_actor* self, const cluster_access& cluster, const std::string& group, bool is_retry,
                   const std::function<void(const result<client::offset_map>&)>& done);
 
-/// Nothing if the source's instance does not respond.
+/// A stateless source holds no work. Errors: permission_denied, and any other if its instance does not respond.
 void ask_source(caf::event_based_actor* self, const cluster_access& cluster, const std::string& actor,
-                const std::function<void(const std::optional<pending_work>&)>& done);
+                const std::function<void(const result<pending_work>&)>& done);
 
 } // namespace troupe::worker

@@ -86,25 +86,24 @@ private:
           [run = shared_from_this(), one = &view](const group_commits& commits) { run->add_upstream(*one, commits); });
   }
 
-  /// An idle source commits nothing, so it is asked how far it is.
+  /// An idle source commits nothing, and may never have, so it is asked how far it is.
   void add_upstream(actor_view& view, const group_commits& commits) {
     if (commits)
       view.commits = *commits;
     else if (commits.error() == errc::permission_denied)
       hidden_.insert(view.name);
     view.work = committed_work(view, began_);
-    const auto is_running_source = view.inputs.empty() && !view.is_paused && view.work && !view.work->empty();
-    if (!is_running_source || view.work->begin()->second.source_reached.covers(began_))
+    if (!view.inputs.empty() || view.is_paused || !view.work)
       return end_upstream_read();
-    ask_source(self_, *actor_.cluster, view.name,
-               [run = shared_from_this(), &view](const std::optional<pending_work>& live) {
-                 if (live) {
-                   auto& work = view.work->begin()->second;
-                   work.now = live->now;
-                   work.source_reached = live->source_reached;
-                 }
-                 run->end_upstream_read();
-               });
+    if (!view.work->empty() && view.work->begin()->second.source_reached.covers(began_))
+      return end_upstream_read();
+    ask_source(self_, *actor_.cluster, view.name, [run = shared_from_this(), &view](const result<pending_work>& live) {
+      if (live)
+        view.work = work_by_instance{{{}, {.now = live->now, .source_reached = live->source_reached}}};
+      else if (live.error() == errc::permission_denied)
+        run->hidden_.insert(view.name);
+      run->end_upstream_read();
+    });
   }
 
   void end_upstream_read() {

@@ -36,6 +36,13 @@ void note_late(worker::call_state& state, context& in, const message& input, con
     ++state.time().call.dropped_late_records;
 }
 
+/// The stored idle time of the windows says whether their input was live before.
+bool is_live(worker::call_state& state, const std::string& name, const worker::windowed_record& record,
+             worker::event_instant watermark) {
+  auto& time = state.time();
+  return time.liveness.add(record, time.tables.has_idle(name), watermark, worker::wall_now(state));
+}
+
 /// The watermark by which records are late for these windows.
 std::int64_t watermark_for(worker::call_state& state, worker::window_table& windows, const std::string& name,
                            std::int64_t watermark_ms) {
@@ -135,7 +142,17 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
   check_record_time(time_ms, state.wall_ms());
   state.time().call.is_event = true;
   const auto watermark_ms = in.watermark();
-  worker::require_stored(state.stores, state.time().tables.set_idle(name_, options_.idle.count()));
+  auto idle_ms = options_.idle.count();
+  if (idles_only_when_live_) {
+    auto end_ms = advance_ms_ > 0 ? time_ms / advance_ms_ * advance_ms_ + size_ms_ : time_ms + size_ms_;
+    if (!given.empty())
+      end_ms = std::ranges::max(given).second;
+    const worker::windowed_record record{worker::event_instant{time_ms}, worker::event_instant{end_ms},
+                                         worker::wall_instant{input.timestamp()}};
+    if (!is_live(state, name_, record, worker::event_instant{watermark_ms}))
+      idle_ms = 0;
+  }
+  worker::require_stored(state.stores, state.time().tables.set_idle(name_, idle_ms));
   const byte_store from{table};
   worker::window_table windows{table, {size_ms_, advance_ms_, options_.grace.count()}};
   auto added = windows.add(
@@ -150,9 +167,12 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
 void detail::byte_windows::apply_options(context& in) const {
   auto& state = *in.state_;
   auto& table = in.store_table(table_name_);
+  auto& time = state.time();
+  time.has_default_idle |= idles_only_when_live_;
   if (table.size() == 0)
     return;
-  worker::require_stored(state.stores, state.time().tables.set_idle(name_, options_.idle.count()));
+  if (!idles_only_when_live_ || time.tables.has_idle(name_))
+    worker::require_stored(state.stores, time.tables.set_idle(name_, options_.idle.count()));
   worker::require_stored(
       state.stores,
       worker::window_table{table, {size_ms_, advance_ms_, options_.grace.count()}}.apply_grace(in.watermark()));

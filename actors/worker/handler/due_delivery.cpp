@@ -81,7 +81,7 @@ bool due_delivery::fire_before(const message& input, arrival kind, event_instant
   if (!time_.tables.is_used())
     return false;
   const due_limits until{.timers = timers_due_before(input, kind, time), .event_timers = events_.counted_time()};
-  if (until.timers && fire_of_any_key(*until.timers, step))
+  if (until.timers && fire_of_any_key(*until.timers, kind, step))
     return true;
   return !time_.awaits_scan && input.has_key() && fire_of_key(input.key(), until, step);
 }
@@ -102,7 +102,7 @@ std::optional<wall_instant> due_delivery::earliest_to_come(handler_step& step) {
                                     wall_instant{step.cursor->current().timestamp()});
 }
 
-bool due_delivery::fire_of_any_key(wall_instant until, handler_step& step) {
+bool due_delivery::fire_of_any_key(wall_instant until, arrival kind, handler_step& step) {
   const auto first_due = time_.tables.timer_due();
   if (!time_.is_input_in_order || step.request.is_forwarding || !is_reached(first_due, until))
     return false;
@@ -116,9 +116,11 @@ bool due_delivery::fire_of_any_key(wall_instant until, handler_step& step) {
   const auto earliest = earliest_to_come(step);
   // A live timer is left to its round, which costs no scan. With wait_for_upstream, an earlier actor that stops for a
   // moment delays that round, and the actor has asked for the exact order.
-  if (!earliest)
-    time_.awaits_scan = state_.settings.definition.wait_for_upstream || time_.timers_cleared.covers_nothing()
-                        || *first_due < wall_now(state_) - backlog_age_ms;
+  const auto is_backlog = time_.timers_cleared.covers_nothing() || *first_due < wall_now(state_) - backlog_age_ms;
+  if (!earliest && (is_backlog || state_.settings.definition.wait_for_upstream)) {
+    time_.wants_scan = true;
+    time_.awaits_scan = !time_.is_scan_detached && !expects_reply(kind);
+  }
   if (!earliest || *first_due >= *earliest)
     return false;
   fire(time_.tables.take_due(first_due).value(), step);

@@ -22,8 +22,8 @@ public:
   /// none. The caller accepts the call or rolls it back.
   bool fire_next(handler_step& step);
   /// Likewise for a timer that was due before the record. That of another key fires only if the inputs hold no earlier
-  /// record, because a timeout must not overtake a punctual answer. If that is unknown, it sets
-  /// instance_time::awaits_scan, and the step must end.
+  /// record, because a timeout must not overtake a punctual answer. If that is unknown, it requests
+  /// a scan, and the step must end if timer_limits::awaits_scan is set.
   bool fire_before(const message& input, arrival kind, event_instant time, handler_step& step);
   /// Before the cursor leaves a record.
   void note_handled(handler_step& step);
@@ -49,7 +49,7 @@ private:
 
   std::optional<wall_instant> timers_due_before(const message& input, arrival kind, event_instant time);
   std::optional<wall_instant> earliest_to_come(handler_step& step);
-  bool fire_of_any_key(wall_instant until, handler_step& step);
+  bool fire_of_any_key(wall_instant until, arrival kind, handler_step& step);
   bool fire_of_key(std::string_view key, const due_limits& until, handler_step& step);
   void fire(due_row due, handler_step& step);
   void call_handler(const due_row& due);

@@ -21,21 +21,20 @@ void event_observer::adopt(troupe::detail::any_handler& handler, const handler_t
   const auto is_shared = settings.homes > 1 && has_forwarded(state_.stores);
   time_.event_time.start({.closes_in_rounds = traits.closes_in_rounds,
                           .has_time_of = traits.has_time_of,
-                          .takes_windows = handler.has_closed(),
+                          .takes_windows = handler.has_closed() && !traits.ignores_event_time,
                           .has_repartition_topic = settings.has_repartition_topic(),
                           .repartitions = settings.repartitions,
-                          .merges_forwarded = settings.merges_forwarded,
-                          .store_limit_bytes = settings.definition.store_limit_bytes()},
+                          .merges_forwarded = settings.merges_forwarded},
                          is_shared, wall_now(state_));
   state_.stores.accept();
 }
 
 void event_observer::note_read(const message& input) {
-  if (time_.event_time.mode() == watermark::movement::by_rounds)
+  if (time_.tables.is_used() || state_.settings.has_repartition_topic() || state_.takes_windows)
     time_.event_time.note_read(partition_hash_of(input), input.offset(), input.key());
 }
 
-event_instant event_observer::observe(const message& input, arrival kind) {
+event_instant event_observer::advance_to(const message& input, arrival kind) {
   counted_time_.reset();
   // Before time_of(), which may fail.
   state_.progress.is_ask.store(kind == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
@@ -51,20 +50,21 @@ event_instant event_observer::observe(const message& input, arrival kind) {
   return time;
 }
 
-void event_observer::observe_forwarded(const message& input, arrival kind) {
+void event_observer::count_forwarded(const message& input, arrival kind) {
   const auto is_first_read = !state_.has_come_back && kind != arrival::replayed_row;
   if (!counts_at_source_ || !is_first_read || state_.progress.is_ask)
     return;
   const watermark::record record{.time = event_instant{handler_->time_of(input)},
-                                 .source = {.partition = partition_hash_of(input)}};
-  time_.event_time.observe_forwarded(record, wall_now(state_), next_time_);
+                                 .source = {.partition = partition_hash_of(input)},
+                                 .is_forwarded = true};
+  time_.event_time.advance(record, wall_now(state_), next_time_);
 }
 
 void event_observer::end_record(arrival kind) {
   if (!time_.call.is_event || !state_.record_time_ms || state_.record == nullptr)
     return;
   time_.event_time.note_record_event();
-  // observe() has left out an ask, and the first record that uses event time has found no watermark.
+  // advance_to() has left out an ask, and the first record that uses event time has found no watermark.
   if (expects_reply(kind) || !counted_time_)
     note_event(*state_.record, event_instant{*state_.record_time_ms}, expects_reply(kind));
 }
@@ -83,10 +83,8 @@ void event_observer::note_event(const message& input, event_instant time, bool i
       .source = {.partition = partition_hash_of(input), .has_come_back = state_.has_come_back},
       .is_ask = is_ask,
       .has_counted = state_.has_come_back && counts_at_source_ && origin_of(batch_cursor::record_of(input))};
-  if (time_.event_time.observe(record, wall_now(state_), next_time_))
+  if (time_.event_time.advance(record, wall_now(state_), next_time_))
     counted_time_ = time;
-  if (time_.event_time.take_relief())
-    state_.warn_once("its stores are near store_max_bytes, so the oldest windows close before the backlog is handled");
 }
 
 } // namespace troupe::worker

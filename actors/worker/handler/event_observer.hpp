@@ -21,15 +21,15 @@ public:
   /// With the key that the record has in its topic.
   void note_read(const message& input);
   /// Returns the record's time. If it is an event, the watermark moves there, and what is then due comes before it.
-  event_instant observe(const message& input, arrival kind);
+  event_instant advance_to(const message& input, arrival kind);
   /// Instead, for a record that goes to another instance.
-  void observe_forwarded(const message& input, arrival kind);
+  void count_forwarded(const message& input, arrival kind);
   /// After the handler, which may have made the record an event by using it for a window, a join or an event timer.
   void end_record(arrival kind);
 
   /// Likewise after the call for a timer, a window or a result.
   void end_row();
-  /// The time of the last observed record, if it has counted for the watermark.
+  /// The time of the last record, if it has counted for the watermark.
   std::optional<event_instant> counted_time() const { return counted_time_; }
 
 private:

@@ -4,16 +4,12 @@
 
 #include "actors/worker/handler/call_state.hpp"
 #include "actors/worker/handler/output_rules.hpp"
+#include "runtime/worker/progress/backlog_timers.hpp"
 #include "runtime/worker/time/watermark.hpp"
 
 namespace troupe::worker {
 
-class input_order;
-
-/// A record or a timer that is older than this belongs to a backlog. Live timers fire sooner, by their rounds.
-constexpr std::int64_t backlog_age_ms = 1'000;
-
-struct instance_time {
+struct instance_time : timer_limits {
   /// What the current call has done with event time.
   struct call_effects {
     bool is_event = false; ///< it has added to a window or a join, or has set an event timer
@@ -27,14 +23,8 @@ struct instance_time {
   call_effects call;
   output_rules outputs;
   std::optional<wall_instant> failed_timer; ///< when the last wall-clock timer whose call has failed was due
-  std::shared_ptr<input_order> order;       ///< by the scans of the input; null while one runs, or if none is of use
-  bool awaits_scan = false;                 ///< the next record waits until `order` covers it
-  bool has_imported_record = false;         ///< one that is much older than `timers_cleared`, in the last step
-
-  // The progress_tracker sets these between steps. Without one, time waits for no input.
-  wall_bound timers_cleared = wall_bound::unlimited(); ///< a stored timer fires only if this covers its time
-  wall_bound input_handled = wall_bound::unlimited();  ///< likewise for idleness, and for an idempotency key's expiry
-  bool is_input_in_order = false; ///< no other actor or instance can have put an earlier record behind the next one
+  live_input liveness;
+  bool has_default_idle = false; ///< the idle time of its windows depends on `liveness`
 };
 
 inline wall_instant wall_now(const call_state& state) { return wall_instant{state.wall_ms()}; }

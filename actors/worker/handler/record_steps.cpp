@@ -104,7 +104,7 @@ bool record_steps::take(const message& input) {
     return end_call(&record_steps::record_handled);
   }
   due_.expire();
-  const auto time = events_.observe(input, arrival_);
+  const auto time = events_.advance_to(input, arrival_);
   if (due_.fire_next(step_) || due_.fire_before(input, arrival_, time, step_))
     return end_call(&record_steps::accept_call) && !should_yield();
   if (state_.time().awaits_scan && !step_.request.is_forwarding) {
@@ -157,7 +157,7 @@ bool record_steps::route(const message& input) {
     const auto is_excluded = needs_key && new_key_ == troupe::detail::excluded_key;
     if (needs_key && !is_excluded && traits_.ignores_order && !is_foreign(settings, new_key_))
       return take(batch_cursor::with_key(original, new_key_));
-    events_.observe_forwarded(original, arrival_);
+    events_.count_forwarded(original, arrival_);
     if (is_excluded)
       return end_call(&record_steps::record_handled);
     repartition(

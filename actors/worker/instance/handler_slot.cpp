@@ -80,8 +80,8 @@ bool is_due_by_clock(call_state& state, due_check& check, progress_tracker* prog
 
 bool is_due_if_idle(instance_time& time, due_check& check, progress_tracker* progress) {
   const auto due = time.event_time.idle_due();
-  return check.has_expired(due) && is_cleared(*due, time.input_handled, progress, progress_tracker::urgency::eventually)
-         && time.event_time.has_upstream_settled(*due);
+  return check.has_expired(due)
+         && is_cleared(*due, time.input_handled, progress, progress_tracker::urgency::eventually);
 }
 
 } // namespace

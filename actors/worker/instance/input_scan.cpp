@@ -9,8 +9,8 @@ namespace troupe::worker {
 
 namespace {
 
-/// Between the surveys that wait for the commits of the instances, or for the leader of an input.
-constexpr std::int64_t scan_survey_pause_ms = 50;
+/// Between the surveys of a scan that cannot begin to read.
+constexpr std::int64_t scan_survey_pause_ms = 200;
 
 class input_scan {
 public:
@@ -23,14 +23,16 @@ public:
   ~input_scan() {
     if (reader_ != nullptr) // before it sees this actor end, which it would log as a failure of its handler
       caf::anon_send_exit(reader_, caf::exit_reason::user_shutdown);
-    caf::anon_send(settings_.parent, input_scanned{std::move(settings_.order), std::move(error_)});
+    input_scanned result{.order = std::move(settings_.order)};
+    if (!error_.empty())
+      result = {.what = input_scanned::outcome::failed, .error = std::move(error_)};
+    caf::anon_send(settings_.parent, std::move(result));
   }
 
   caf::behavior start() {
     self_->monitor(settings_.parent);
     self_->set_down_handler([this](const caf::down_msg&) { self_->quit(); });
     self_->set_exit_handler([this](const caf::exit_msg&) { finish("its reader has ended"); });
-    note_progress();
     survey();
     return {
         [this](const client::handed_batch& batch) {
@@ -43,49 +45,54 @@ public:
 
 private:
   void survey() {
-    survey_query query;
-    if (!settings_.awaits_peers)
+    survey_query query{.finds_transactions = true};
+    if (!settings_.includes_peers)
       query.own = settings_.instance.partitions;
     take_survey(self_, actor_, settings_.instance.image(), std::move(query),
                 [this](const survey_ptr& found) { on_survey(*found); });
   }
 
   void on_survey(const input_survey& found) {
-    unavailable_.reset();
-    for (const auto& [input, gauge] : found.ends.gauges) {
-      const auto is_input = found.cuts.contains(input) || settings_.partitions.contains(input);
-      if (is_input && gauge.goal)
-        first_ends_.try_emplace(input, *gauge.goal);
-      else if (is_input) // it may be getting a new leader
-        unavailable_ = input;
-    }
-    if (!unavailable_ && is_forwarded(found))
-      read(found);
-    else
-      survey_timer_.set(survey_timer_.now_ms() + scan_survey_pause_ms);
+    if (is_forwarded(found) && is_committed(found))
+      return read(found);
+    if (!std::exchange(is_detached_, true))
+      self_->send(settings_.parent, input_scanned{input_scanned::outcome::undecided});
+    survey_timer_.set(survey_timer_.now_ms() + scan_survey_pause_ms);
+  }
+
+  /// Whether the partition has reached the end that it had when this was first called for it.
+  bool has_reached_end(const client::named_partition& input, const progress_gauge& gauge,
+                       std::optional<std::int64_t> reached) {
+    if (!gauge.goal)
+      return false;
+    return reached >= ends_.try_emplace(input, *gauge.goal).first->second.value();
   }
 
   bool is_forwarded(const input_survey& found) {
-    std::int64_t missing = 0;
-    for (const auto& [input, end] : first_ends_)
-      if (found.is_shared && input.topic != actor_.definition.inputs.back() && found.ends.gauges.contains(input))
-        missing += std::max<std::int64_t>(end.value() - found.ends.gauges.at(input).done.value_or(0), 0);
-    if (!unforwarded_ || missing < *unforwarded_) {
-      unforwarded_ = missing;
-      note_progress();
+    auto is_done = true;
+    for (const auto& [input, gauge] : found.ends.gauges)
+      if (found.cuts.contains(input) && input.topic != actor_.definition.inputs.back())
+        is_done &= has_reached_end(input, gauge, gauge.done.value_or(0));
+    return is_done;
+  }
+
+  /// The end of the repartition partition is noted only now, so that it includes all that was forwarded.
+  bool is_committed(const input_survey& found) {
+    auto is_done = true;
+    for (const auto& [input, partition] : settings_.partitions) {
+      const auto gauge = found.ends.gauges.find(input);
+      is_done &= gauge != found.ends.gauges.end() && has_reached_end(input, gauge->second, gauge->second.stable_goal);
     }
-    return missing == 0;
+    return is_done;
   }
 
   void read(const input_survey& found) {
     std::vector<client::assignment> assignments;
     for (const auto& [input, partition] : settings_.partitions) {
-      if (!found.ends.gauges.contains(input))
-        return finish(input.to_string() + " is unavailable");
-      const offset end{found.ends.gauges.at(input).goal.value_or(0)};
+      const offset end{found.ends.gauges.at(input).stable_goal.value_or(0)};
       auto& extent = settings_.order->extent_of(input);
       extent.read = std::max(extent.read, partition.position.next);
-      extent.covered = partition.settings.is_repartition ? end : first_ends_.at(input);
+      extent.covered = ends_.at(input);
       if (extent.read < end) {
         assignments.push_back({input.topic, input.partition, client::start_point::at(extent.read)});
         unread_[input] = end;
@@ -132,33 +139,12 @@ private:
   }
 
   void move_to(const client::named_partition& input, offset next) {
-    if (auto& extent = settings_.order->extent_of(input); next > extent.read) {
-      extent.read = next;
-      note_progress();
-    }
+    auto& extent = settings_.order->extent_of(input);
+    extent.read = std::max(extent.read, next);
     if (next >= unread_.at(input))
       unread_.erase(input);
     if (unread_.empty())
       finish();
-  }
-
-  /// An instance that has nothing to wait for commits only at its interval.
-  std::int64_t patience_ms() const {
-    return merge_patience_ms + (settings_.awaits_peers ? actor_.definition.commit_interval_ms : 0);
-  }
-
-  void note_progress() {
-    gives_up_at_ms_ = patience_timer_.now_ms() + patience_ms();
-    patience_timer_.set(gives_up_at_ms_);
-  }
-
-  void check_patience() {
-    if (patience_timer_.now_ms() < gives_up_at_ms_)
-      patience_timer_.set(gives_up_at_ms_);
-    else if (unavailable_)
-      finish(unavailable_->to_string() + " is unavailable");
-    else
-      finish("it has made no progress for " + std::to_string(patience_ms()) + " ms");
   }
 
   void finish(std::string why = {}) {
@@ -169,15 +155,12 @@ private:
   caf::event_based_actor* self_;
   input_scan_settings settings_;
   const placed_settings& actor_;
-  partition_offsets first_ends_;            ///< of the partitions of all instances, if they forward records
-  std::optional<std::int64_t> unforwarded_; ///< the fewest records that a survey has found yet to be forwarded
-  partition_offsets unread_;                ///< the ends that the reader has yet to reach
-  std::optional<client::named_partition> unavailable_; ///< in the last survey
+  partition_offsets ends_;   ///< that it covers; with `includes_peers`, of the partitions of all instances
+  partition_offsets unread_; ///< the ends that the reader has yet to reach
   caf::actor_addr reader_;
   std::string error_ = "its actor was terminated"; ///< unless finish() says otherwise
-  std::int64_t gives_up_at_ms_ = 0;
+  bool is_detached_ = false;                       ///< the instance does not wait for it
   deadline_timer survey_timer_{self_, [this] { survey(); }};
-  deadline_timer patience_timer_{self_, [this] { check_patience(); }};
 };
 
 } // namespace

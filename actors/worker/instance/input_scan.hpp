@@ -1,11 +1,13 @@
 // Reads the timestamps of the records that an instance has yet to handle, with a reader of its own.
 //
-//     [all instances have forwarded what the inputs hold] -> the ends of the instance's partitions -> read up to those
+//     the ends of the inputs -> [all instances have forwarded up to those] -> no transaction is open before them ->
+//     read
+//
+// It reads only committed records. If it cannot begin at once, it tells the instance to go on, and tries again.
 #pragma once
 
 #include "actors/worker/any_thread/placed_settings.hpp"
-#include "runtime/worker/intake/input_lanes.hpp"
-#include "runtime/worker/time/input_order.hpp"
+#include "runtime/worker/progress/backlog_timers.hpp"
 
 namespace troupe::worker {
 
@@ -19,16 +21,10 @@ struct input_scan_settings {
   std::map<client::named_partition, scanned_partition> partitions;
   std::shared_ptr<input_order> order; ///< the scan extends it, and owns it until it ends
   caf::actor parent;
-  bool awaits_peers = false; ///< it first waits until all instances have forwarded what the inputs hold
+  bool includes_peers = false; ///< the other instances may have records to forward
 };
 
-/// To the parent.
-struct input_scanned {
-  std::shared_ptr<input_order> order;
-  std::string error{}; ///< if not empty, the scan has failed
-};
-
-/// The actor sends one input_scanned when it ends, for whatever reason. It also ends with its parent.
+/// The actor sends an input_scanned when it ends, for whatever reason. It also ends with its parent.
 caf::actor spawn_input_scan(caf::actor_system& system, input_scan_settings settings);
 
 } // namespace troupe::worker

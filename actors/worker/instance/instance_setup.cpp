@@ -58,6 +58,7 @@ std::shared_ptr<intake> make_intake(const instance_settings& instance) {
   settings.needs_rounds = instance.image
                           && (settings.awaits_upstream || !instance.tables.empty()
                               || (actor.has_changelog() && inputs > 1 && !actor.repartitions()));
+  settings.max_wait_ms = actor.definition.wait_limit_ms();
   settings.peers = peer_wait_of(instance, inputs);
   const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (has_several_topics && inputs > 1);
   return is_needed && !settings.partitions.empty() ? std::make_shared<intake>(settings) : nullptr;

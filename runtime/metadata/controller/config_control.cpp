@@ -356,6 +356,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return {errc::invalid_config, "replies requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (actor->retry_for_ms > 0 && image().level() < metadata_level::failed_jobs_topics)
       return {errc::invalid_config, "retry.for.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
+    if (actor->max_wait_ms > 0 && image().level() < metadata_level::limited_waits)
+      return {errc::invalid_config, "max.wait.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     after = to_configs(*actor);

@@ -91,9 +91,9 @@ public:
     if (const auto due = intake_->due_at(); due && *due > now)
       news().wake_at = earlier_of(news().wake_at, due);
     for (const auto& input : intake_->take_overdue())
-      news().effects.emplace_back(effect::warn{actor_ + ": " + input.to_string() + " has delivered nothing for "
-                                               + std::to_string(merge_patience_ms)
-                                               + " ms: continuing with the other inputs, out of timestamp order"});
+      news().effects.emplace_back(effect::warn{actor_ + ": " + input.to_string()
+                                               + " delivers nothing, and max_wait_ms is over or an ask is waiting: "
+                                                 "continuing with the other inputs, out of timestamp order"});
   }
 
   std::optional<steady_instant> between_steps(steady_instant now, std::int64_t interval_ms, bool is_held) override {

@@ -8,9 +8,6 @@
 
 namespace troupe::worker {
 
-/// How long the other inputs wait for one that delivers nothing, such as a partition without a leader.
-constexpr std::int64_t merge_patience_ms = 10'000;
-
 struct lane_address {
   std::uint32_t partition = 0;
   std::uint32_t lane = 0;

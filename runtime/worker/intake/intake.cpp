@@ -8,7 +8,6 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::int64_t forwarding_memory_ms = 600'000;
 constexpr std::size_t barriers_max = 16;
 /// For this long, a record still lets those go first that have entered later and have an earlier time.
 constexpr std::int64_t overtaking_max_ms = 1'000;
@@ -23,7 +22,7 @@ bool goes_before(const input_lane::item& a, const input_lane::item& b) {
 
 intake::intake(const intake_settings& settings)
     : merges_(settings.merges), needs_rounds_(settings.needs_rounds), awaits_upstream_(settings.awaits_upstream),
-      peers_(settings.peers) {
+      max_wait_ms_(settings.max_wait_ms), peers_(settings.peers) {
   for (const auto& one : settings.partitions) {
     index_of_[one.input] = partitions_.size();
     partitions_.emplace_back(one);
@@ -55,7 +54,7 @@ void intake::add(const client::record_batch& records) {
   to.add(records);
   if (const auto& last = to.lanes().back();
       (to.settings().is_repartition && to.lanes().size() > 1) || (to.is_forwarding(last) && last.size() > 0))
-    is_forwarding_ = has_forwarded_ = true;
+    is_forwarding_ = true;
 }
 
 void intake::add_end(const client::named_partition& input, offset next) { note_delivery(input).add_end(next); }
@@ -73,10 +72,7 @@ bool intake::is_empty() const {
 // --- the next records ---
 
 std::optional<input_slice> intake::take(steady_instant now) {
-  if (std::exchange(has_forwarded_, false))
-    forwarded_ = now;
-  if (is_forwarding_ && now - forwarded_ >= forwarding_memory_ms && is_empty())
-    is_forwarding_ = false;
+  silence_ends_.reset();
   awaited_.reset();
   untimed_.reset();
   auto next = compare(nullptr);
@@ -87,9 +83,13 @@ std::optional<input_slice> intake::take(steady_instant now) {
     return std::nullopt;
   const auto* within = needs_round(*next.first) ? find_barrier(next, now) : nullptr;
   if (within == nullptr && needs_round(*next.first))
-    return awaits_upstream_ ? take_ask(now) : std::nullopt;
+    return awaits_upstream_ || is_round_behind_transaction_ ? take_ask(now) : std::nullopt;
+  const auto is_complete = has_all_heads(within, now);
+  // A transaction in the repartition partition is another instance's, and may hold an earlier record of the ask's key.
+  if (!is_complete && awaited()->is_at_end() && !awaited()->settings().is_repartition)
+    return take_ask(now);
   asks_go_at_.reset();
-  if (!has_all_heads(within, now))
+  if (!is_complete)
     return std::nullopt;
   is_waiting_ = false;
   if (peers_ == peer_wait::from_start)
@@ -97,6 +97,7 @@ std::optional<input_slice> intake::take(steady_instant now) {
   return cut(next, within);
 }
 
+/// After a second, an ask that is next in its lane overtakes the records that wait.
 std::optional<input_slice> intake::take_ask(steady_instant now) {
   asks_go_at_ = asks_go_at_.value_or(now + overtaking_max_ms);
   std::optional<lane_address> found;
@@ -139,7 +140,6 @@ const intake::barrier* intake::find_barrier(contest& next, steady_instant now) {
   return nullptr;
 }
 
-/// A reader that is at its end before that of a barrier waits for an open transaction, which has a timeout of its own.
 bool intake::has_all_heads(const barrier* within, steady_instant now) {
   for (std::size_t index = 0; index < partitions_.size(); ++index) {
     const auto& one = partitions_[index];
@@ -150,16 +150,27 @@ bool intake::has_all_heads(const barrier* within, steady_instant now) {
       end = within->ends[index];
     else if (!merges_ || one.is_at_end())
       end = one.front();
-    if (one.has_heads(end) || overdue_.contains(index))
-      continue;
-    if (one.is_at_end() || now < silent_since_.try_emplace(index, now).first->second + merge_patience_ms) {
+    if (!one.has_heads(end) && !leaves_out(index, now))
       awaited_ = index;
-    } else {
-      overdue_.insert(index);
-      newly_overdue_.push_back(one.settings().input);
-    }
   }
   return !awaited_;
+}
+
+/// For a partition that has yet to deliver. If its reader is at its end, it is behind an open transaction.
+bool intake::leaves_out(std::size_t index, steady_instant now) {
+  const auto since = silent_since_.try_emplace(index, now).first->second;
+  auto has_waited = [&](std::int64_t patience_ms) {
+    if (now - since >= patience_ms)
+      return true;
+    silence_ends_ = earlier_of(silence_ends_, std::optional{since + patience_ms});
+    return false;
+  };
+  const auto holds_up_ask = !partitions_[index].is_at_end() && has_waited(ask_patience_ms) && has_ask();
+  if (!holds_up_ask && !(max_wait_ms_ && has_waited(*max_wait_ms_)))
+    return false;
+  if (overdue_.insert(index).second)
+    newly_overdue_.push_back(partitions_[index].settings().input);
+  return true;
 }
 
 input_slice intake::cut(const contest& next, const barrier* within) {
@@ -269,6 +280,15 @@ bool intake::is_urgent() const {
   return is_awaited;
 }
 
+bool intake::has_ask() const {
+  auto is_found = false;
+  for_each_head([&](lane_address, const input_lane& lane) {
+    for (std::size_t index = 0; index < lane.size() && !is_found; ++index)
+      is_found = lane[index].is_ask;
+  });
+  return is_found;
+}
+
 /// A round may wait for what this instance has yet to forward, and a barrier for the end of the repartition partition.
 std::vector<flow_change> intake::regulate(steady_instant now) {
   std::vector<flow_change> changes;
@@ -280,9 +300,7 @@ std::vector<flow_change> intake::regulate(steady_instant now) {
 }
 
 std::optional<steady_instant> intake::due_at() const {
-  std::optional<steady_instant> due;
-  if (awaited_ && silent_since_.contains(*awaited_))
-    due = silent_since_.at(*awaited_) + merge_patience_ms;
+  auto due = silence_ends_;
   if (asks_go_at_ && is_urgent())
     due = earlier_of(due, asks_go_at_);
   for (const auto& one : partitions_)

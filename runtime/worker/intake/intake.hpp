@@ -17,11 +17,14 @@
 
 namespace troupe::worker {
 
+/// While an ask is waiting, an input that is unavailable for this long is left out.
+constexpr std::int64_t ask_patience_ms = 10'000;
+
 /// When records wait for what the instances forward.
 enum class peer_wait : std::uint8_t {
   never,
   asks,
-  while_forwarding, ///< for ten minutes after a record was forwarded from or to this instance
+  while_forwarding, ///< once a record was forwarded from or to this instance
   from_start,       ///< likewise, and for the first records
   always,
 };
@@ -31,7 +34,8 @@ struct intake_settings {
   bool merges = true;                    ///< false: without a round, no partition waits for another
   bool needs_rounds = false;             ///< also while it does not wait for other instances
   peer_wait peers = peer_wait::never;
-  bool awaits_upstream = false; ///< its rounds do, so an ask does not wait long for them
+  bool awaits_upstream = false;              ///< its rounds do, so an ask does not wait long for them
+  std::optional<std::int64_t> max_wait_ms{}; ///< for a partition that delivers nothing; empty: no limit
 };
 
 struct intake_round {
@@ -75,12 +79,16 @@ public:
   void add_barrier(intake_round round, const partition_offsets& ends, steady_instant now);
   /// The rounds so far do not count, because they did not see all input.
   void forget_rounds();
+  /// Whether the oldest round waits for an open transaction in an input, which an ask does not.
+  void set_round_behind_transaction(bool is_behind) { is_round_behind_transaction_ = is_behind; }
 
   // --- waiting ---
 
   bool is_waiting() const noexcept { return is_waiting_; }
   /// Whether a caller waits for one of the next records.
   bool is_urgent() const;
+  /// Whether any record that is not taken yet is an ask. It may look at all of them.
+  bool has_ask() const;
   /// The partition that take() waits for, or null.
   const input_lanes* awaited() const { return awaited_ ? &partitions_[*awaited_] : nullptr; }
   /// Whether take() goes on without a partition that delivers nothing.
@@ -114,6 +122,7 @@ private:
   const barrier* find_barrier(contest& next, steady_instant now);
   std::optional<input_slice> take_ask(steady_instant now);
   bool has_all_heads(const barrier* within, steady_instant now);
+  bool leaves_out(std::size_t index, steady_instant now);
   input_slice cut(const contest& next, const barrier* within);
   input_lanes& note_delivery(const client::named_partition& input);
 
@@ -122,11 +131,11 @@ private:
   const bool merges_;
   const bool needs_rounds_;
   const bool awaits_upstream_;
-  std::optional<steady_instant> asks_go_at_; ///< while the next record waits for its round
+  const std::optional<std::int64_t> max_wait_ms_;
+  std::optional<steady_instant> asks_go_at_; ///< while the next record waits for its round or a transaction
+  bool is_round_behind_transaction_ = false;
   peer_wait peers_;
-  steady_instant forwarded_;
   bool is_forwarding_ = false;
-  bool has_forwarded_ = false; ///< since the last take()
   std::size_t forwarding_turn_ = 0;
   intake_round last_round_;
   std::deque<barrier> barriers_;
@@ -135,6 +144,7 @@ private:
   bool is_waiting_ = false;
   std::optional<std::size_t> awaited_;
   std::map<std::size_t, steady_instant> silent_since_;
+  std::optional<steady_instant> silence_ends_; ///< when an awaited partition may be left out
   std::set<std::size_t> overdue_;
   std::vector<client::named_partition> newly_overdue_;
 };

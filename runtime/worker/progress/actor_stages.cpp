@@ -63,7 +63,6 @@ progress_stage work_stage(const actor_view& actor, stage_kind what, const Measur
 progress_stage source_stage(const actor_view& actor) {
   progress_stage stage{stage_kind::sources};
   auto& gauge = stage.gauges[{actor.name, partition_id{0}}];
-  gauge.has_deadline = !actor.is_paused;
   if (actor.work && !actor.work->empty()) {
     const auto& work = actor.work->begin()->second;
     gauge.goal = work.now.value();
@@ -103,7 +102,7 @@ progress_stage settling_stage(const actor_view& actor) {
   });
 }
 
-/// Each instance has closed what is due at the latest event time that it follows.
+/// Each instance has closed what is due at the latest event time that it follows, but not beyond its clock.
 progress_stage closing_stage(const actor_view& actor) {
   std::optional<event_instant> latest_of_all;
   if (actor.work)
@@ -111,7 +110,8 @@ progress_stage closing_stage(const actor_view& actor) {
       latest_of_all = std::max(latest_of_all, work.latest);
   auto stage = work_stage(actor, stage_kind::windows, [&](const pending_work& work) {
     const auto followed = work.is_shared ? latest_of_all : work.latest;
-    return progress_gauge{.goal = followed.value_or(event_epoch).value(), .done = done_before(work.open_from)};
+    const auto reachable = std::min(followed.value_or(event_epoch), as_event_time(work.now));
+    return progress_gauge{.goal = reachable.value(), .done = done_before(work.open_from)};
   });
   for (const auto& [input, mark] : current_marks(actor))
     if (const auto window = mark.time.next_window)

@@ -1,6 +1,5 @@
 #include "runtime/worker/progress/pending_work.hpp"
 
-#include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
 
 namespace troupe::worker {
@@ -11,7 +10,7 @@ namespace {
 constexpr std::int64_t before_all_times = 0;
 constexpr std::int64_t after_all_times = INT64_MAX;
 
-using row_numbers = std::array<std::int64_t, 8>;
+using row_numbers = std::array<std::int64_t, 9>;
 
 std::int64_t number_of_bound(const wall_bound& bound) {
   return bound.is_unlimited() ? after_all_times : to_ms(bound.until()).value_or(before_all_times);
@@ -38,17 +37,8 @@ row_numbers numbers_of(const pending_work& work) {
           to_ms(work.open_from).value_or(after_all_times),
           to_ms(work.idle_due).value_or(after_all_times),
           work.is_shared ? 1 : 0,
-          number_of_bound(work.settled)};
-}
-
-/// An ordered call also counts if it waits behind such a call.
-bool keeps_failing(state_store& stores, const std::string& row_key) {
-  const auto [key, id] = split_sized(row_key);
-  const auto row_keys = is_ordered_call(id) ? rows_of_key(stores, call_retry_table, key) : std::vector{row_key};
-  return std::ranges::any_of(row_keys, [&](const std::string& one) {
-    const auto* retry = stores.table(call_retry_table).find(one);
-    return retry != nullptr && parse_call(*retry).failed_attempts >= failing_call_attempts;
-  });
+          number_of_bound(work.settled),
+          work.awaits_newer_record ? 1 : 0};
 }
 
 } // namespace
@@ -64,7 +54,8 @@ pending_work decode_pending_work(std::string_view row) {
   auto numbers = numbers_of({}); // the row of an earlier release is shorter
   for (std::size_t index = 0; index < std::min(numbers.size(), row.size() / time_bytes); ++index)
     numbers.at(index) = read_time(row, index * time_bytes);
-  const auto [now, source_reached, held_since, latest, open_from, idle_due, is_shared, settled] = numbers;
+  const auto [now, source_reached, held_since, latest, open_from, idle_due, is_shared, settled, awaits_newer_record] =
+      numbers;
   return {.now = wall_instant{now},
           .source_reached = bound_of_number(source_reached),
           .held_since = time_of_number<wall_instant>(held_since, after_all_times),
@@ -72,7 +63,8 @@ pending_work decode_pending_work(std::string_view row) {
           .open_from = time_of_number<event_instant>(open_from, after_all_times),
           .idle_due = time_of_number<wall_instant>(idle_due, after_all_times),
           .is_shared = is_shared != 0,
-          .settled = bound_of_number(settled)};
+          .settled = bound_of_number(settled),
+          .awaits_newer_record = awaits_newer_record != 0};
 }
 
 pending_work committed_work(const input_mark& mark, wall_instant now) {
@@ -99,21 +91,14 @@ std::optional<wall_instant> oldest_row(time_tables& tables, std::int64_t timer_l
   return earlier_of(timer, tables.oldest_result());
 }
 
-std::optional<wall_instant> oldest_attempt(time_tables& tables, wall_instant now) {
+std::optional<wall_instant> oldest_attempt(time_tables& tables) {
+  std::optional<wall_instant> oldest;
+  if (const auto wait = tables.waiting().oldest())
+    oldest = wait->first;
   auto& stores = tables.stores();
-  const auto given_up_until = now - failing_work_patience_ms;
-  const auto oldest_wait = tables.waiting().oldest_after(given_up_until);
-  if (!stores.has_table(call_table))
-    return oldest_wait;
-  auto& calls = stores.table(call_table);
-  while (const auto first = calls.earliest()) {
-    const wall_instant made{read_time(first->value)};
-    const std::string row_key{first->key};
-    if (made > given_up_until || !keeps_failing(stores, row_key))
-      return earlier_of(oldest_wait, std::optional{made});
-    calls.set_aside(row_key); // so that it is looked at only once
-  }
-  return oldest_wait;
+  if (const auto call = stores.has_table(call_table) ? stores.table(call_table).earliest() : std::nullopt)
+    oldest = earlier_of(oldest, std::optional{wall_instant{read_time(call->value)}});
+  return oldest;
 }
 
 } // namespace troupe::worker

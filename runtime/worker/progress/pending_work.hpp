@@ -6,10 +6,6 @@
 
 namespace troupe::worker {
 
-/// Later actors stop waiting for a call of this age that has failed so often, and for a row that waits this long.
-constexpr std::int64_t failing_work_patience_ms = 600'000;
-constexpr std::int64_t failing_call_attempts = 5;
-
 /// By default it holds nothing.
 struct pending_work {
   wall_instant now{}; ///< by its node's clock
@@ -20,7 +16,8 @@ struct pending_work {
   std::optional<event_instant> open_from{};     ///< no window or event timer closes for an event time before this
   std::optional<wall_instant> idle_due{};       ///< when idleness closes one
   bool is_shared = false;                       ///< the event times of all instances move its watermark
-  wall_bound settled = wall_bound::unlimited(); ///< as watermark::settled(); not in the rows of 0.7.0
+  wall_bound settled = wall_bound::unlimited(); ///< as in watermark_report; not in the rows of 0.7.0
+  bool awaits_newer_record = false;             ///< it has open windows to which the default `idle` does not apply
 };
 
 /// The members in their order, each as a time of state_order.hpp.
@@ -32,7 +29,7 @@ pending_work committed_work(const input_mark& mark, wall_instant now);
 
 /// Of the results and wall-clock timers. A timer counts from `timer_lead_ms` before it is due.
 std::optional<wall_instant> oldest_row(time_tables& tables, std::int64_t timer_lead_ms);
-/// Of the open calls and the rows that wait for a retry, without those that have exceeded failing_work_patience_ms.
-std::optional<wall_instant> oldest_attempt(time_tables& tables, wall_instant now);
+/// Of the open calls and the rows that wait for a retry.
+std::optional<wall_instant> oldest_attempt(time_tables& tables);
 
 } // namespace troupe::worker

@@ -19,7 +19,6 @@ struct progress_gauge {
   std::optional<std::int64_t> done{};        ///< likewise
   std::int64_t activity = 0;                 ///< changes with any other sign of progress
   std::optional<std::int64_t> stable_goal{}; ///< where the first open transaction begins, if that was read
-  bool has_deadline = true;                  ///< false: it is awaited however long it stands still
 
   // Kept by stream_progress while the goal is not reached.
   std::optional<steady_instant> still_since{};

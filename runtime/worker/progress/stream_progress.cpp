@@ -14,6 +14,10 @@ namespace {
 constexpr std::size_t open_rounds_max = 12;
 /// After this long, surveys also look for an open transaction, which costs another request.
 constexpr std::int64_t stuck_after_ms = 300;
+/// Two surveys that are this far apart do not show that anything has stood still between them.
+constexpr std::int64_t survey_gap_max_ms = 10'000;
+/// Instead of ask_patience_ms, for an instance that is likely to hold an earlier record of the ask's key.
+constexpr std::int64_t ask_forwarder_patience_ms = 60'000;
 
 std::string obstacle_name(const progress_stage& stage, const client::named_partition& key,
                           const progress_gauge& gauge) {
@@ -48,20 +52,13 @@ progress_gauge own_gauge(const input_survey& survey, const client::named_partiti
 
 } // namespace
 
-stream_progress::stream_progress(const client::partition_set& own, std::string repartition_topic,
-                                 bool waits_for_upstream)
-    : repartition_topic_(std::move(repartition_topic)),
-      intake_{{.waiters = "the other inputs",
-               .awaits_upstream = waits_for_upstream,
-               .ends_with_tables = true,
-               .patience_ms = merge_patience_ms}}, // add() sets its patience with the other instances
-      timers_{{.waiters = "timers",
-               .awaits_upstream = waits_for_upstream,
-               .patience_ms = timer_patience_ms,
-               .peer_patience_ms = timer_patience_ms}},
-      handled_{{.waiters = "windows", .awaits_upstream = waits_for_upstream}},
+stream_progress::stream_progress(progress_settings settings)
+    : settings_(std::move(settings)), intake_{{.waiters = "the other inputs",
+                                               .awaits_upstream = settings_.waits_for_upstream,
+                                               .ends_with_tables = true}},
+      handled_{{.waiters = "timers", .awaits_upstream = settings_.waits_for_upstream}},
       events_{{.waiters = "windows", .awaits_upstream = true, .awaits_cycles = true, .awaits_delays = true}} {
-  for (const auto& input : own)
+  for (const auto& input : settings_.own)
     own_.gauges[input].done = 0;
 }
 
@@ -96,7 +93,7 @@ void stream_progress::update_stages(const round_start& start, const input_survey
 void stream_progress::update_peers(const round_start& start, const input_survey& survey) {
   progress_stage peers{progress_stage::kind::peers};
   for (const auto& [input, gauge] : survey.ends.gauges) {
-    const auto is_forwarded_from = survey.cuts.contains(input) && input.topic != repartition_topic_;
+    const auto is_forwarded_from = survey.cuts.contains(input) && input.topic != settings_.repartition_topic;
     if (!is_forwarded_from)
       continue;
     peers.gauges[input] = gauge;
@@ -133,9 +130,7 @@ bool stream_progress::has_stood_still(const progress_gauge& before, const progre
   // A busy instance makes up for a partition that awaits its turn, but not for one that is unavailable.
   if (gauge.goal && gauge.activity != before.activity)
     return false;
-  // A source that resumes, and a partition whose transaction ends, get their whole patience again.
-  if (gauge.has_deadline != before.has_deadline)
-    return false;
+  // A partition whose transaction ends gets its whole patience again.
   return gauge.awaits_transaction() || !before.awaits_transaction();
 }
 
@@ -147,7 +142,7 @@ void stream_progress::forget_upstream() {
 /// The rounds that pass through the upstream start again, because their stage is an index.
 void stream_progress::set_upstream_size(std::size_t size) {
   upstream_.resize(size);
-  for (auto* of : {&intake_, &timers_, &handled_, &events_})
+  for (auto* of : {&intake_, &handled_, &events_})
     if (of->policy.awaits_upstream)
       for (auto& one : of->rounds) {
         one.stage = 0;
@@ -177,14 +172,15 @@ std::optional<intake_round> stream_progress::add(const round_start& start, const
                                                  const own_progress& own, steady_instant now) {
   CHECK_INSTANCE(now >= surveyed_, "surveys are added in order");
   // While a round is stuck, a long gap is due to requests that time out, so it counts as standing still.
-  has_paused_ = surveyed_ && now - *surveyed_ >= merge_patience_ms && !is_stuck_;
+  has_paused_ = surveyed_ && now - *surveyed_ >= survey_gap_max_ms && !is_stuck_;
   surveyed_ = now;
   is_stuck_ = false;
-  intake_.policy.peer_patience_ms = own.peer_patience_ms;
+  ask_peer_patience_ms_.reset();
+  if (own.has_ask)
+    ask_peer_patience_ms_ = own.exchanges_records ? ask_forwarder_patience_ms : ask_patience_ms;
   update_stages(start, survey, own);
 
   if (!start.rescale_stage) {
-    timers_.begin({.began = start.began, .awaits_peers = start.awaits_peers});
     handled_.begin({.began = start.began, .awaits_peers = start.awaits_peers});
     if (start.times)
       events_.begin({.began = start.began, .awaits_peers = start.awaits_peers, .times = start.times});
@@ -207,7 +203,7 @@ void stream_progress::move_to(const client::offset_map& positions) {
     if (found == positions.end() || gauge.done == found->second.next.value())
       continue;
     if (gauge.is_given_up) // timers wait again for a partition that has recovered
-      reached_.timers = reached_.handled;
+      reached_.handled = {};
     gauge.done = found->second.next.value();
     gauge.still_since.reset();
     gauge.is_given_up = false;
@@ -218,8 +214,6 @@ void stream_progress::move_to(const client::offset_map& positions) {
 }
 
 void stream_progress::advance_time(occasion cause) {
-  if (const auto ended = advance(timers_, cause))
-    reached_.timers = wall_bound{ended->start.began};
   if (const auto ended = advance(handled_, cause))
     reached_.handled = wall_bound{ended->start.began};
   if (auto ended = advance(events_, cause)) {
@@ -274,19 +268,24 @@ std::optional<stream_progress::round> stream_progress::advance(series& of, occas
   return ended;
 }
 
-std::optional<std::int64_t> stream_progress::patience_ms(const round_policy& policy, const progress_stage& stage) {
-  if (stage.what == progress_stage::kind::sources)
-    return source_patience_ms;
-  if (stage.is_of_earlier_actor())
-    return std::nullopt;
-  return stage.what == progress_stage::kind::peers ? policy.peer_patience_ms : policy.patience_ms;
+/// Empty: it is awaited however long it stands still.
+std::optional<std::int64_t> stream_progress::patience_ms(const series& of, const progress_stage& stage,
+                                                         const progress_gauge& gauge) const {
+  const auto is_peer = stage.what == progress_stage::kind::peers;
+  auto limit_ms = settings_.max_wait_ms;
+  // Earlier actors and transactions hold up no ask that is next in its partition; see intake::take_ask().
+  const auto holds_up_ask = &of == &intake_ && ask_peer_patience_ms_ && !stage.is_of_earlier_actor();
+  if (holds_up_ask && !gauge.awaits_transaction())
+    limit_ms = earlier_of(limit_ms, is_peer ? ask_peer_patience_ms_ : std::optional{ask_patience_ms});
+  if (limit_ms && is_peer) // an instance shows its progress only when it commits
+    return *limit_ms + settings_.commit_interval_ms;
+  return limit_ms;
 }
 
 bool stream_progress::has_passed(series& of, round& one, progress_stage& stage) {
   if (stage.what == progress_stage::kind::peers && !one.start.awaits_peers)
     return true;
   CHECK_INSTANCE(surveyed_, "only a survey begins a round");
-  const auto limit_ms = patience_ms(of.policy, stage);
   auto is_open = false;
   // It looks at all gauges, so that each of their goals is noted now.
   for (auto& [key, gauge] : stage.gauges) {
@@ -296,12 +295,12 @@ bool stream_progress::has_passed(series& of, round& one, progress_stage& stage) 
     const auto still_ms = *surveyed_ - still_since;
     if (still_ms >= stuck_after_ms)
       is_stuck_ = true;
-    // An open transaction has its own timeout.
-    const auto may_be_left_out = limit_ms && gauge.has_deadline && !gauge.awaits_transaction();
-    if (!may_be_left_out || still_ms < *limit_ms) {
+    const auto limit_ms = patience_ms(of, stage, gauge);
+    if (!limit_ms || still_ms < *limit_ms) {
       is_open = true;
       if (!of.waits_for)
-        of.waits_for = {obstacle_name(stage, key, gauge), still_since};
+        of.waits_for = {obstacle_name(stage, key, gauge), still_since,
+                        stage.what == progress_stage::kind::peers && gauge.awaits_transaction()};
       continue;
     }
     of.has_left_out = true;
@@ -317,7 +316,7 @@ bool stream_progress::needs_shared_survey() const {
   auto has_shared = [](const series* of) {
     return std::ranges::any_of(of->rounds, [](const round& one) { return one.start.awaits_peers; });
   };
-  return std::ranges::any_of(std::array{&intake_, &timers_, &handled_, &events_}, has_shared);
+  return std::ranges::any_of(std::array{&intake_, &handled_, &events_}, has_shared);
 }
 
 } // namespace troupe::worker

@@ -6,19 +6,17 @@
 //     the sources have reported its time -> it has passed each upstream actor; see actor_stages.hpp
 //     -> all instances have forwarded their input -> this one has handled its partitions
 //
-// There are four series of rounds, because four things wait, each by its own round_policy:
+// There are three series of rounds, each with its own round_policy:
 //
 // clang-format off
-//     series    what waits for it              awaits the upstream       leaves out a still partition after
-//     intake    the next record                with wait_for_upstream    10 s; it ends with the tables
-//     timers    wall-clock timers              with wait_for_upstream    a minute
-//     handled   idleness, idempotency keys     with wait_for_upstream    never
-//     events    the watermark                  always                    never
+//     series    what waits for it                                awaits the upstream
+//     intake    the next record; it ends with the tables         with wait_for_upstream
+//     handled   wall-clock timers, idleness, idempotency keys    with wait_for_upstream
+//     events    the watermark                                    always
 // clang-format on
 //
-// A series that awaits the upstream leaves out a source that is still for a minute, but never a paused one. Other
-// earlier actors are awaited without limit, except queues and those that the ACLs hide. Only the watermark waits
-// for the records in a `delay`, because they get a new timestamp.
+// A round waits without limit, unless max_wait_ms is set or an ask waits for it. Queues and the actors that the ACLs
+// hide are not awaited. Only the watermark waits for the records in a `delay`, because they get a new timestamp.
 #pragma once
 
 #include "runtime/worker/intake/intake.hpp"
@@ -28,11 +26,6 @@
 #include <deque>
 
 namespace troupe::worker {
-
-/// Timers stop waiting for a partition that is unavailable or blocked for this long, because one may unblock it.
-constexpr std::int64_t timer_patience_ms = 60'000;
-/// A source that shows no progress for this long no longer holds the watermark, unless it is paused.
-constexpr std::int64_t source_patience_ms = 60'000;
 
 struct input_survey {
   progress_stage ends{};  ///< of the inputs and tables; `done` is how far an input is forwarded
@@ -56,8 +49,18 @@ struct round_start {
 /// How far the instance is when a survey ends.
 struct own_progress {
   partition_offsets tables{};
-  std::int64_t activity = 0; ///< changes while it handles records, or while they await their turn
-  std::int64_t peer_patience_ms = timer_patience_ms; ///< of the intake
+  std::int64_t activity = 0;      ///< changes while it handles records, or while they await their turn
+  bool has_ask = false;           ///< in the intake
+  bool exchanges_records = false; ///< with the other instances
+};
+
+/// Of the instance's definition.
+struct progress_settings {
+  client::partition_set own;
+  std::string repartition_topic;
+  bool waits_for_upstream = false;
+  std::optional<std::int64_t> max_wait_ms{}; ///< what stands still for this long is left out
+  std::int64_t commit_interval_ms = 0;
 };
 
 /// Invariants: surveys are added in the order of their steady times. Rounds end in order: one that ends also ends the
@@ -67,9 +70,10 @@ public:
   struct obstacle {
     std::string name; ///< as WAITS-FOR shows it
     steady_instant still_since;
+    bool is_input_transaction = false; ///< that another instance, or this one, waits for before it forwards
   };
 
-  stream_progress(const client::partition_set& own, std::string repartition_topic, bool waits_for_upstream = false);
+  explicit stream_progress(progress_settings settings);
 
   /// Returns the latest round of the intake that has ended.
   std::optional<intake_round> add(const round_start& start, const input_survey& survey, const own_progress& own,
@@ -80,6 +84,7 @@ public:
   /// No actor writes its inputs.
   void forget_upstream();
 
+  const progress_settings& settings() const noexcept { return settings_; }
   const progress_times& reached() const noexcept { return reached_; }
   /// Of its own partitions that are available.
   partition_offsets ends() const;
@@ -91,23 +96,21 @@ public:
   bool needs_shared_survey() const;
   /// Whether the last round of the intake has ended without an instance or a partition.
   bool has_gap() const noexcept { return has_gap_; }
-  /// What the intake, or else event time, waits for.
-  const std::optional<obstacle>& waits_for() const {
-    return has_intake_round() ? intake_.waits_for : events_.waits_for;
-  }
+  /// What the oldest round of each series waits for.
+  const std::optional<obstacle>& intake_obstacle() const { return intake_.waits_for; }
+  const std::optional<obstacle>& timer_obstacle() const { return handled_.waits_for; }
+  const std::optional<obstacle>& event_obstacle() const { return events_.waits_for; }
   /// For the log: what rounds have stopped waiting for.
   std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
 
 private:
-  /// How the rounds of one series wait. An empty patience has no limit.
+  /// How the rounds of one series wait.
   struct round_policy {
-    const char* waiters;                            ///< for a warning
-    bool awaits_upstream = false;                   ///< the earlier actors
-    bool awaits_cycles = false;                     ///< also those that this one's outputs reach
-    bool awaits_delays = false;                     ///< also the records that a `delay` holds back
-    bool ends_with_tables = false;                  ///< instead of the instance's own partitions
-    std::optional<std::int64_t> patience_ms{};      ///< with the partitions of its last stage
-    std::optional<std::int64_t> peer_patience_ms{}; ///< with the other instances
+    const char* waiters;           ///< for a warning
+    bool awaits_upstream = false;  ///< the earlier actors
+    bool awaits_cycles = false;    ///< also those that this one's outputs reach
+    bool awaits_delays = false;    ///< also the records that a `delay` holds back
+    bool ends_with_tables = false; ///< instead of the instance's own partitions
   };
   struct round {
     round_start start;
@@ -137,9 +140,10 @@ private:
   std::optional<round> advance(series& of, occasion cause);
   std::vector<progress_stage*> stages_for(const round_policy& policy);
   bool has_passed(series& of, round& one, progress_stage& stage);
-  static std::optional<std::int64_t> patience_ms(const round_policy& policy, const progress_stage& stage);
+  std::optional<std::int64_t> patience_ms(const series& of, const progress_stage& stage,
+                                          const progress_gauge& gauge) const;
 
-  const std::string repartition_topic_;
+  const progress_settings settings_;
 
   // The stages, as of the last survey.
   std::vector<progress_stage> upstream_;
@@ -149,13 +153,13 @@ private:
 
   // The series of the table above.
   series intake_;
-  series timers_;
   series handled_;
   series events_;
 
   progress_times reached_;
   std::vector<std::string> warnings_;
-  std::optional<steady_instant> surveyed_; ///< when the last survey was added
+  std::optional<steady_instant> surveyed_;           ///< when the last survey was added
+  std::optional<std::int64_t> ask_peer_patience_ms_; ///< empty unless the intake has an ask
   bool has_gap_ = false;
   bool is_stuck_ = false;
   bool has_paused_ = false; ///< the previous survey is too old to say what has stood still

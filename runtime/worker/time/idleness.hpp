@@ -46,4 +46,20 @@ private:
   std::optional<wall_instant> started_;
 };
 
+struct windowed_record {
+  event_instant time;
+  event_instant window_end; ///< of the last window that it belongs to
+  wall_instant timestamp;
+};
+
+/// Tells live input from an import, whose pauses must close no window. The default `idle` applies only to the former.
+class live_input {
+public:
+  /// Whether the input is live after this record.
+  bool add(const windowed_record& record, bool was_live, event_instant watermark, wall_instant now);
+
+private:
+  event_instant latest_live_ = event_epoch;
+};
+
 } // namespace troupe::worker

@@ -55,6 +55,13 @@ public:
       minima.pop_front();
   }
 
+  /// Likewise for all lanes of the inputs.
+  void pass(const client::offset_map& positions) {
+    for (const auto& [key, lane] : lanes_)
+      if (const auto found = positions.find(key.input); found != positions.end())
+        pass(key, found->second.next);
+  }
+
   /// Of the next record, which has this offset and timestamp, and of all that are not handled. Empty if no scan covers
   /// that record.
   std::optional<wall_instant> earliest_from(const lane_key& key, offset at, wall_instant time) {

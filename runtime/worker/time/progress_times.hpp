@@ -20,8 +20,6 @@ using open_times = std::map<event_instant, std::string>;
 struct progress_times {
   /// Everything that was written to the instance's own inputs by then is handled.
   wall_bound handled{};
-  /// Likewise, without the partitions that have exceeded timer_patience_ms.
-  wall_bound timers{};
 
   // Of the last round of event time that has ended.
   /// When it began. Everything that had entered the upstream by then is handled.

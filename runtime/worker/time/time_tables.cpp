@@ -200,6 +200,11 @@ result<void> time_tables::set_idle(std::string_view windows, std::int64_t idle_m
   return stores_.table(idle_table).set(windows, idle_ms > 0 ? std::optional{encoded_time(idle_ms)} : std::nullopt);
 }
 
+bool time_tables::has_idle(std::string_view windows) {
+  refresh();
+  return ms_of_key(idle_, windows).has_value();
+}
+
 std::optional<std::int64_t> time_tables::shortest_idle_ms() {
   refresh();
   return earliest_ms(idle_);

@@ -62,6 +62,7 @@ public:
 
   /// 0: these windows close only by records. Errors as state_table::set().
   result<void> set_idle(std::string_view windows, std::int64_t idle_ms);
+  bool has_idle(std::string_view windows);
   std::optional<std::int64_t> shortest_idle_ms();
   /// It is stored only while windows have an idle time, and lost when the watermark is set.
   void store_activity(const stored_activity& activity);

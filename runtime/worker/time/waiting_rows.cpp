@@ -56,13 +56,6 @@ std::optional<waiting_rows::age> waiting_rows::oldest() const {
   return *by_age_.begin();
 }
 
-std::optional<wall_instant> waiting_rows::oldest_after(wall_instant time) const {
-  const auto found = by_age_.lower_bound({time + 1, 0});
-  if (found == by_age_.end())
-    return std::nullopt;
-  return found->first;
-}
-
 void waiting_rows::pass_over(state_table& table) {
   while (const auto first = waits_.empty() ? std::nullopt : table.earliest()) {
     const due_row row{&table, std::string{first->key}};

@@ -28,8 +28,6 @@ public:
   bool holds(std::string_view key) const { return !waits_.empty() && waits_.contains(holder{key}); }
   std::size_t size() const noexcept { return waits_.size(); }
   std::optional<age> oldest() const;
-  /// Since when the oldest of the rows waits that have begun to wait after `time`.
-  std::optional<wall_instant> oldest_after(wall_instant time) const;
 
 private:
   using holder = std::optional<std::string>; ///< a key, or nothing for event time

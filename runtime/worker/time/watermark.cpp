@@ -4,12 +4,12 @@
 
 namespace troupe::worker {
 
-watermark::movement watermark::mode() const {
+bool watermark::moves_by_rounds() const {
   if (!has_rounds_)
-    return movement::by_records;
+    return false;
   const auto has_unmerged_forwarding = is_shared_ && !settings_.merges_forwarded;
-  const auto is_out_of_order = surroundings_.has_gap || surroundings_.has_upstream || has_unmerged_forwarding;
-  return is_out_of_order || settings_.closes_in_rounds ? movement::by_rounds : movement::by_records;
+  const auto is_out_of_order = surroundings_.has_gap || surroundings_.upstream.has_actor || has_unmerged_forwarding;
+  return is_out_of_order || settings_.closes_in_rounds;
 }
 
 void watermark::start(const watermark_settings& settings, bool is_shared, wall_instant now) {
@@ -26,7 +26,7 @@ result<void> watermark::begin(std::optional<event_instant> record_time, wall_ins
     return {};
   auto started = tables_.start_watermark();
   if (started && is_reached(record_time, as_event_time(now) + event_time_ahead_max_ms))
-    follow_record(event_epoch, *record_time);
+    follow_record(event_epoch, *record_time, now);
   return started;
 }
 
@@ -38,12 +38,14 @@ void watermark::move_forward(event_instant current, event_instant time) {
 // --- records ---
 
 void watermark::note_read(std::size_t partition, std::int64_t offset, std::string_view key) {
-  if (surroundings_.has_source)
+  if (surroundings_.upstream.has_source) // so it moves by rounds
     leaps_.note_key(partition, offset, key);
 }
 
-bool watermark::observe(const record& input, wall_instant now, const look_ahead& next) {
+bool watermark::advance(const record& input, wall_instant now, const look_ahead& next) {
   has_event_ = true;
+  if (input.is_forwarded)
+    return count_time(input, now, next);
   const auto current = tables_.is_used() ? tables_.watermark() : std::nullopt;
   // An instance without a watermark still counts times if other instances may follow them.
   if (!current && !settings_.has_repartition_topic)
@@ -54,15 +56,8 @@ bool watermark::observe(const record& input, wall_instant now, const look_ahead&
     return false;
   tables_.note_event(input.is_ask);
   // A leap that is not confirmed is beyond latest().
-  follow_record(*current, std::min(input.time, latest().value_or(event_epoch)));
-  if (moves_by_rounds())
-    relieve_stores(*current, input.time);
+  follow_record(*current, std::min(input.time, latest().value_or(event_epoch)), now);
   return true;
-}
-
-void watermark::observe_forwarded(const record& input, wall_instant now, const look_ahead& next) {
-  has_event_ = true;
-  count_time(input, now, next);
 }
 
 void watermark::note_result_event(event_instant time) {
@@ -73,8 +68,8 @@ void watermark::note_result_event(event_instant time) {
   leaps_.trust(time);
   if (has_rounds_) // the next round moves it, after the records that have entered before
     return;
-  if (const auto current = tables_.watermark())
-    follow_record(*current, time);
+  if (const auto current = tables_.watermark(); current && time > current)
+    move_forward(*current, time);
 }
 
 /// False if the time is taken for a mistake.
@@ -102,26 +97,12 @@ bool watermark::trusts_leap(event_instant time) {
   return !settings_.takes_windows; // then no record can be late
 }
 
-void watermark::follow_record(event_instant current, event_instant time) {
-  if (time > current && !moves_by_rounds())
-    move_forward(current, time);
-}
-
-/// A round keeps all windows of a backlog open. Near the limit of the stores, records close the oldest ones instead.
-void watermark::relieve_stores(event_instant current, event_instant record_time) {
-  if (!settings_.store_limit_bytes)
+void watermark::follow_record(event_instant current, event_instant time, wall_instant now) {
+  // The records behind one from a fast clock may be a backlog, so even the clock's time has to wait for a round.
+  if (moves_by_rounds() || (has_rounds_ && time > as_event_time(now)))
     return;
-  const auto three_quarters_bytes = *settings_.store_limit_bytes / 4 * 3;
-  auto& stores = tables_.stores();
-  const auto reply_bytes = stores.has_table(reply_table) ? stores.table(reply_table).size_bytes() : 0;
-  if (std::cmp_less(stores.size_bytes() - reply_bytes, three_quarters_bytes))
-    return;
-  // If something is due already, its delivery makes room first.
-  const auto due = tables_.event_due();
-  if (due > current && due <= record_time) {
-    move_forward(current, *due);
-    has_relieved_ = true;
-  }
+  if (const auto reached = std::min(time, as_event_time(now)); reached > current)
+    move_forward(current, reached);
 }
 
 void watermark::end_step(wall_instant now) {
@@ -160,7 +141,9 @@ round_request watermark::update(const progress_times& reached, const watermark_s
   if (close_request_ && !closing_target_ && reached.settled)
     closing_target_ = tables_.closing_watermark(*close_request_).value_or(event_epoch);
 
-  round_ = {.began = reached.settled, .latest = reached.latest};
+  round_ = {.began = reached.settled};
+  if (reached.settled && reached.latest) // the round has not seen the records that have entered since it began
+    round_.latest = std::min(*reached.latest, as_event_time(std::min(*reached.settled, surroundings.now)));
   if (leaps_.is_lone())
     round_.lone_leap = leaps_.leap();
   if (round_.latest >= latest_of_all()) // otherwise a time has moved since, which ends the leap of another instance
@@ -168,11 +151,11 @@ round_request watermark::update(const progress_times& reached, const watermark_s
   const auto* open = first_open_time(reached.open);
   const auto open_time = open != nullptr ? std::optional{open->first} : std::nullopt;
   // A result that is stamped with the clock cannot be late, unless this actor reads times from values.
-  if (settings_.has_time_of || surroundings.has_stamping_upstream)
+  if (settings_.has_time_of || surroundings.upstream.has_stamping)
     round_.open_window = open_time;
   const auto awaits_idle_round = limit_idleness(reached, open_time);
 
-  round_request request;
+  round_request request{.has_news = has_news()};
   const auto is_held = is_held_by_open_window();
   const auto awaits_closing = close_request_ && !closing_target_;
   request.is_wanted =
@@ -188,7 +171,7 @@ round_request watermark::update(const progress_times& reached, const watermark_s
 
 /// Null if there is none. An upstream window that the watermark has already passed holds nothing.
 const open_times::value_type* watermark::first_open_time(const open_times& open) {
-  if (!surroundings_.has_upstream)
+  if (!surroundings_.upstream.has_actor)
     return nullptr;
   const auto found = open.lower_bound(tables_.watermark().value_or(event_epoch));
   return found != open.end() ? &*found : nullptr;
@@ -197,7 +180,7 @@ const open_times::value_type* watermark::first_open_time(const open_times& open)
 /// True if the idle time is over, and only a round can show that the earlier actors are idle too.
 bool watermark::limit_idleness(const progress_times& reached, std::optional<event_instant> open_window) {
   idleness_.limits = {.input_handled = reached.handled, .lone_leap = round_.lone_leap};
-  if (!surroundings_.has_upstream)
+  if (!surroundings_.upstream.has_actor)
     return false;
   idleness_.limits.upstream_settled = wall_bound{reached.settled};
   const auto due = idleness_.due();
@@ -222,6 +205,13 @@ bool watermark::is_held_by_open_window() {
     return false;
   const auto due = tables_.event_due();
   return due > round_.open_window && is_reached(due, std::max(round_.latest, round_.lone_leap));
+}
+
+std::optional<wall_instant> watermark::idle_due() {
+  const auto due = idleness_.due();
+  if (is_reached(due, surroundings_.now) && !idleness_.limits.upstream_settled.covers(*due))
+    return std::nullopt;
+  return due;
 }
 
 bool watermark::is_asked_for_round() { return round_asked_at_ && !settled().covers(*round_asked_at_ + 1); }
@@ -274,8 +264,12 @@ wall_bound watermark::settled() {
     return wall_bound::unlimited();
   if (leaps_.is_pending()) // its judgement may close windows
     return {};
-  const auto depends_on_rounds = moves_by_rounds() || is_shared_ || round_.lone_leap;
-  if (!depends_on_rounds || !tables_.event_due()) // each record has closed at once what it makes due
+  const auto depends_on_rounds = moves_by_rounds() || is_shared_ || round_.lone_leap || latest() > tables_.watermark();
+  if (!depends_on_rounds) // each record has closed at once what it makes due
+    return wall_bound::unlimited();
+  const auto may_open_windows =
+      surroundings_.upstream.has_delay && settings_.takes_windows; // for the records that it holds
+  if (!tables_.event_due() && !may_open_windows)
     return wall_bound::unlimited();
   if (has_work())
     return {};
@@ -288,6 +282,14 @@ event_instant watermark::closed_until() {
     return std::max(current, round_.latest.value_or(event_epoch));
   const auto due = tables_.event_due();
   return due ? std::min(current, *due - 1) : current;
+}
+
+watermark_report watermark::report_and_settle(wall_instant now) {
+  round_asked_at_ = now;
+  watermark_report report{.settled = settled(), .idle_due = idleness_.due()};
+  if (tables_.event_due()) // while it is not settled, anything may yet close
+    report.open_from = report.settled.covers_nothing() ? event_epoch : closed_until() + 1;
+  return report;
 }
 
 bool watermark::has_news() {

@@ -1,5 +1,5 @@
-// Shows in an instance's status what holds up its records or its watermark: the column WAITS-FOR of `troupe actor
-// describe`. Part of the instance's state.
+// Shows in an instance's status what holds up its records, its timers or its watermark: the column WAITS-FOR of `troupe
+// actor describe`. Pure.
 #pragma once
 
 #include "runtime/worker/intake/intake.hpp"
@@ -22,6 +22,7 @@ public:
     const stream_progress& rounds;
     const round_request& wanted; ///< the watermark, for an open window of an earlier actor
     steady_instant intake_moved; ///< when its last round has ended, or its only one has begun
+    bool has_due_timer;          ///< that waits for a round
   };
 
   explicit obstacle_display(status_entry status) : status_(std::move(status)) {}
@@ -38,6 +39,7 @@ private:
     std::string name;
     /// Changes when the instance gets any further: the awaited offset, or when a round has last ended.
     std::variant<std::monostate, offset, steady_instant, std::optional<wall_instant>> progress{};
+    steady_instant still_since{}; ///< of a round's obstacle
 
     bool is_same_as(const sighting& other) const { return name == other.name && progress == other.progress; }
   };

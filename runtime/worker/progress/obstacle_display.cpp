@@ -1,4 +1,4 @@
-#include "actors/worker/instance/obstacle_display.hpp"
+#include "runtime/worker/progress/obstacle_display.hpp"
 
 namespace troupe::worker {
 
@@ -12,8 +12,8 @@ constexpr std::int64_t waits_without_limit = INT64_MAX;
 } // namespace
 
 bool obstacle_display::may_wait(const waiters& all) {
-  return all.rounds.waits_for() || !all.wanted.open_actor.empty()
-         || (all.lanes != nullptr && all.lanes->awaited() != nullptr);
+  return all.rounds.intake_obstacle() || all.rounds.event_obstacle() || all.rounds.timer_obstacle()
+         || !all.wanted.open_actor.empty() || (all.lanes != nullptr && all.lanes->awaited() != nullptr);
 }
 
 std::optional<obstacle_display::sighting> obstacle_display::find(const waiters& all) {
@@ -23,12 +23,14 @@ std::optional<obstacle_display::sighting> obstacle_display::find(const waiters& 
     const auto* prefix = awaited->is_at_end() ? "an open transaction in " : "";
     return sighting{cause::partition, prefix + awaited->settings().input.to_string(), awaited->front()};
   }
-  if (const auto& obstacle = all.rounds.waits_for()) {
-    if (all.rounds.has_intake_round())
-      return sighting{cause::round, obstacle->name, all.intake_moved};
-    if (all.wanted.is_wanted) // otherwise nothing needs that round of event time any more
-      return sighting{cause::round, obstacle->name, all.rounds.reached().settled};
-  }
+  const auto& rounds = all.rounds;
+  if (const auto& obstacle = rounds.intake_obstacle(); obstacle && rounds.has_intake_round())
+    return sighting{cause::round, obstacle->name, all.intake_moved, obstacle->still_since};
+  // A round of the other two series may be left over, with nothing that needs it any more.
+  if (const auto& obstacle = rounds.event_obstacle(); obstacle && all.wanted.is_wanted)
+    return sighting{cause::round, obstacle->name, rounds.reached().settled, obstacle->still_since};
+  if (const auto& obstacle = rounds.timer_obstacle(); obstacle && all.has_due_timer)
+    return sighting{cause::round, obstacle->name, rounds.reached().handled.until(), obstacle->still_since};
   if (!all.wanted.open_actor.empty())
     return sighting{cause::open_window, "an open window of actor '" + all.wanted.open_actor + "'"};
   return std::nullopt;
@@ -53,7 +55,7 @@ bool obstacle_display::look(const waiters& all, steady_instant now, wall_instant
         status.waits_since_ms = (wall_now - obstacle_interval_ms).value();
     } else {
       // A change of less than the interval comes from converting between the clocks, and is not worth a new report.
-      const auto since = wall_now - (now - all.rounds.waits_for()->still_since);
+      const auto since = wall_now - (now - found->still_since);
       if (is_new || since - wall_instant{status.waits_since_ms} > obstacle_interval_ms)
         status.waits_since_ms = since.value();
     }
