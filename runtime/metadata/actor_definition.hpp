@@ -68,6 +68,10 @@ struct actor_definition {
   defaulted<std::int64_t> retry_for_ms = {}; ///< of a queue; 0: max_attempts applies instead
   std::int64_t max_wait_ms = 0; ///< for an input, instance or earlier actor that makes no progress; 0: no limit
 
+  /// Tells its dead letters from those of other actors that have had its name; see worker/failures/incarnations.hpp.
+  /// The controller sets it. DescribeConfigs returns it only if the request names its key.
+  std::int64_t incarnation = 0;
+
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
   bool states_default_timestamps = false;
@@ -107,8 +111,9 @@ constexpr std::string_view actor_option_prefix = "options.";
 constexpr std::string_view actor_wait_for_upstream_key = "wait.for.upstream";
 constexpr std::string_view actor_paused_key = "paused";
 constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
+constexpr std::string_view actor_incarnation_key = "incarnation";
 constexpr bool is_actor_state(std::string_view key) {
-  return key == actor_paused_key || key == actor_restart_epoch_key;
+  return key == actor_paused_key || key == actor_restart_epoch_key || key == actor_incarnation_key;
 }
 
 std::span<const config_option> actor_options();

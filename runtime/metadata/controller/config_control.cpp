@@ -208,6 +208,19 @@ result<altered_resource> keeping_owner(const metadata_image& image, altered_reso
   return wanted;
 }
 
+/// An actor gets one with its first dead-letter topic, and keeps it. A rename or a restore brings the former one along.
+std::int64_t incarnation_after(draft& decision, const config_overrides& before, const actor_definition& wanted) {
+  constexpr std::uint64_t incarnations = 1'000'000'000'000; // short, because every commit carries it
+  if (const auto stored = before.find(actor_incarnation_key); stored != before.end())
+    return to_int64(stored->second).value_or(0);
+  const auto has_older_letters = before.contains("dead.letter.topic");
+  if (decision.image()->level() < metadata_level::recorded_owners || has_older_letters || wanted.is_queue())
+    return 0;
+  if (wanted.incarnation != 0 || wanted.dead_letter_topic.empty())
+    return wanted.incarnation;
+  return static_cast<std::int64_t>(1 + decision.random().below(incarnations));
+}
+
 } // namespace
 
 error config_control::alter_topic(const altered_resource& wanted) {
@@ -360,6 +373,7 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return {errc::invalid_config, "max.wait.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
+    actor->incarnation = incarnation_after(into(), owner.current, *actor);
     after = to_configs(*actor);
   }
   if (*after == owner.current)
