@@ -27,6 +27,13 @@ result<recovery_target> find_recovery_target(admin_client& admin, const std::str
   return job;
 }
 
+result<std::optional<offset>> end_of_gap(admin_client& admin, const client::named_partition& input, offset next) {
+  return admin.list_offsets(input.topic, admin_client::earliest).map([&](const auto& starts) {
+    const auto start = starts.find(input.partition);
+    return start != starts.end() && start->second > next ? std::optional{start->second} : std::nullopt;
+  });
+}
+
 namespace {
 
 result<void> await_no_members(admin_client& admin, const recovery_target& target) {
@@ -44,7 +51,28 @@ result<void> await_no_members(admin_client& admin, const recovery_target& target
   }
 }
 
-/// Those that the instances report or, if none does, those that have crashed a process.
+/// The first deleted record of each input that has lost unread ones.
+void add_gaps(admin_client& admin, const metadata::actor_definition& actor, const client::offset_map& commits,
+              std::set<worker::record_id>& found) {
+  for (const auto& topic : actor.inputs) {
+    const auto starts = admin.list_offsets(topic, admin_client::earliest).value_or(admin_client::partition_offsets{});
+    for (const auto& [partition, start] : starts) {
+      const auto commit = commits.find({topic, partition});
+      if (commit != commits.end() && commit->second.next < start
+          && !worker::parse_input_mark(commit->second.metadata).unread)
+        found.insert({topic, partition.value(), commit->second.next.value()});
+    }
+  }
+}
+
+void move_past_gap(client::group_offset& position, offset start) {
+  auto mark = worker::parse_input_mark(position.metadata);
+  mark.unread = false;
+  std::erase_if(mark.lanes, [start](const auto& lane) { return lane.second <= start.value(); });
+  position = {start, no_leader_epoch, to_metadata(mark)};
+}
+
+/// Those that the instances report or, if none does, those that have crashed a process or were deleted unread.
 result<std::set<worker::record_id>> failing_records(admin_client& admin, const recovery_target& target) {
   std::set<worker::record_id> found;
   auto workers = target.is_placed ? list_workers(admin) : std::vector<worker::node_report>{};
@@ -65,6 +93,7 @@ result<std::set<worker::record_id>> failing_records(admin_client& admin, const r
         found.insert({"", target.actor.placement == metadata::actor_placement::singleton ? 0 : input.partition.value(),
                       mark.timer});
     }
+    add_gaps(admin, target.actor, commits, found);
     return found;
   });
 }
@@ -170,6 +199,14 @@ result<void> skip_records(admin_client& admin, const std::string& name, const st
       const client::group_offset placeholder{offset{0}, no_leader_epoch,
                                              to_metadata(worker::input_mark{.unread = true})};
       auto& position = commits->try_emplace(input, placeholder).first->second;
+      const auto gap_end = end_of_gap(admin, input, offset{record.offset});
+      if (!gap_end)
+        return tl::unexpected<error>(gap_end.error());
+      if (*gap_end && **gap_end > position.next) {
+        move_past_gap(position, **gap_end);
+        changed[input] = position;
+        continue;
+      }
       auto mark = worker::parse_input_mark(position.metadata);
       mark.skip.insert(record.offset);
       if (mark.skip.size() > worker::skips_max)

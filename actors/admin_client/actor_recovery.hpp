@@ -29,7 +29,10 @@ struct skip_filter {
 /// The records that the actor's instances are failing on. Error: not_found if there is none.
 result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, const std::string& name,
                                                        const skip_filter& filter);
-/// Each goes to the dead-letter topic, or is dropped, when its instance reaches it.
+/// Where the partition begins, if the records from `next` on were deleted up to there.
+result<std::optional<offset>> end_of_gap(admin_client& admin, const client::named_partition& input, offset next);
+/// Each goes to the dead-letter topic, or is dropped, when its instance reaches it. For one that was deleted, the actor
+/// continues at the end of the gap.
 result<void> skip_records(admin_client& admin, const std::string& name, const std::vector<worker::record_id>& records);
 
 } // namespace troupe::admin_requests

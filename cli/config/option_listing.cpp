@@ -66,6 +66,7 @@ std::vector<config::listed_option> list_topic_options() {
 /// them.
 const std::map<std::string_view, std::string_view> declared_actor_defaults{
     {"retry.for.ms", "30m for a queue without max_attempts"},
+    {"on.gap", "stop"},
     {"guarantee", "exactly-once; at-least-once for a queue, a file_sink, and http without outputs"},
 };
 

@@ -25,16 +25,30 @@ struct actor_recovery_arguments {
   bool is_confirmed = false;
 };
 
+operations::discard_list skip_discards(admin_client& admin, const std::string& name,
+                                       const std::vector<worker::record_id>& records) {
+  operations::discard_list discards;
+  for (const auto& one : records) {
+    if (one.topic.empty()) // a timer
+      continue;
+    const auto gap_end =
+        admin_requests::end_of_gap(admin, {one.topic, partition_id{one.partition}}, offset{one.offset});
+    if (gap_end && *gap_end)
+      discards.push_back("The records from " + one.to_string() + " to " + std::to_string((*gap_end)->value() - 1)
+                         + " were deleted unread. The actor continues without them.");
+  }
+  const auto has_existing_records = discards.size() < records.size();
+  const auto actor = admin_requests::find_actor(admin, name);
+  if (has_existing_records && actor && actor->dead_letter_topic.empty())
+    discards.emplace_back("The actor has no dead-letter topic, so it drops what it skips.");
+  return discards;
+}
+
 int skip_actor_records(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
   auto records = admin_requests::records_to_skip(admin, arguments.name, arguments.filter);
   if (!records)
     return report(to, records.error());
-  auto discards = [&] {
-    auto actor = admin_requests::find_actor(admin, arguments.name);
-    return actor && actor->dead_letter_topic.empty()
-               ? operations::discard_list{"The actor has no dead-letter topic, so it drops what it skips."}
-               : operations::discard_list{};
-  };
+  auto discards = [&] { return skip_discards(admin, arguments.name, *records); };
   if (!discard_prompt{arguments.is_confirmed, arguments.only_shows, arguments.is_json}.allows(to, discards, &admin))
     return exit_failed;
   if (auto done = arguments.only_shows

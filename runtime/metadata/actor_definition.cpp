@@ -77,6 +77,8 @@ constexpr std::array actor_option_rows{
     actor_number("max.wait.ms", "0", 0, INT32_MAX,
                  "Records, timers and windows stop waiting for an input or an earlier actor that has made no progress "
                  "for this long. With 0, they wait without limit."),
+    actor_choice("on.gap", "continue,stop",
+                 "What a stream does if input was deleted before it was read. `troupe actor skip` ends a stop."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -94,7 +96,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
   }(a.type, a.inputs, a.outputs, a.replies, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart,
     a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.retry_for_ms,
     a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
-    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.principal, a.paused, a.restart_epoch, a.incarnation);
+    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.on_gap, a.principal, a.paused, a.restart_epoch, a.incarnation);
 }
 
 template <class T>
@@ -167,6 +169,8 @@ result<void> check_actor_mode(const actor_definition& actor) {
                                           + " does not apply to a queue, which has no state");
   if (actor.max_wait_ms > 0)
     return fail(errc::invalid_config, "max.wait.ms does not apply to a queue, which keeps no order");
+  if (actor.on_gap == actor_on_gap::stop)
+    return fail(errc::invalid_config, "on.gap does not apply to a queue, which has no position to stop at");
   if (actor.wait_for_upstream)
     return fail(errc::invalid_config, "wait.for.upstream does not apply to a queue, which keeps no order");
   if (actor.guarantee != actor_guarantee::at_least_once)

@@ -26,6 +26,7 @@ enum class actor_restart : std::uint8_t { always, never };
 enum class actor_mode : std::uint8_t { stream, queue };
 enum class actor_store : std::uint8_t { memory, disk };
 enum class actor_timestamps : std::uint8_t { now, input };
+enum class actor_on_gap : std::uint8_t { proceed, stop };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
 
@@ -71,6 +72,7 @@ struct actor_definition {
   /// Tells its dead letters from those of other actors that have had its name; see worker/failures/incarnations.hpp.
   /// The controller sets it. DescribeConfigs returns it only if the request names its key.
   std::int64_t incarnation = 0;
+  defaulted<actor_on_gap> on_gap = {};
 
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;

@@ -33,6 +33,9 @@ enum class metadata_level : std::int16_t {
   failed_jobs_topics = 16,   ///< share groups may have Troupe's defaults, and queue actors retry.for.ms
   retention_from_write = 16, ///< topics have the config retention.from
   limited_waits = 16,        ///< actors have max.wait.ms
+  shared_acl_rules = 16,     ///< brokers record that they enforce ACLs, and nodes without authorizer_enable follow them
+  stops_at_gaps = 16,        ///< actors have on.gap
+  assigned_homes = 16,       ///< a rescale makes a type without key_of() forward its records
   latest = 16,
 };
 

@@ -22,11 +22,17 @@ void default_retries(metadata::actor_definition& actor, const defaults_context& 
     actor.retry_for_ms.default_to(metadata::default_retry_for_ms);
 }
 
+void default_on_gap(metadata::actor_definition& actor, const defaults_context& context) {
+  if (!actor.is_queue() && !actor.inputs.empty() && context.level >= metadata::metadata_level::stops_at_gaps)
+    actor.on_gap.default_to(metadata::actor_on_gap::stop);
+}
+
 } // namespace
 
 metadata::actor_definition with_defaults(metadata::actor_definition declared, const defaults_context& context) {
   default_guarantee(declared, context);
   default_retries(declared, context);
+  default_on_gap(declared, context);
   return declared;
 }
 

@@ -8,6 +8,7 @@
 #include "runtime/worker/failures/trial_gate.hpp"
 #include "runtime/worker/intake/shared_table.hpp"
 #include "runtime/worker/placement/status_table.hpp"
+#include "runtime/worker/rescale/rescalable.hpp"
 #include "runtime/worker/state/state_backend.hpp"
 
 #include <troupe/cluster_access.hpp>
@@ -40,7 +41,8 @@ struct placed_settings {
   std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
   std::shared_ptr<state_backends> backends{};                          ///< likewise
   std::shared_ptr<troupe::detail::registry_link> schemas{};
-  /// An entity that has a repartition topic sends the records of foreign keys through it. Set before instances start.
+  /// An entity or a rescaled actor sends the records of foreign keys through its repartition topic. Set before
+  /// instances start.
   bool forwards = false;
   /// NAME-replay, which is then among definition.inputs, before the repartition topic. Set before instances start.
   std::string replay_topic{};
@@ -57,10 +59,26 @@ struct placed_settings {
   /// It is then the last of definition.inputs.
   bool has_repartition_topic() const { return repartitions() || forwards; }
   /// Whether each key has one instance as its home, so that their number changes only by a rescale.
-  bool is_keyed() const { return type.traits().is_keyed() && !definition.is_queue() && !definition.inputs.empty(); }
+  bool is_keyed() const {
+    return forwards || (type.traits().is_keyed() && !definition.is_queue() && !definition.inputs.empty());
+  }
+  /// Whether its stores may belong to the keys of its partitions, although its keys have no homes. A rescale can give
+  /// them some.
+  bool has_stores_by_partition() const {
+    return has_changelog() && !definition.inputs.empty() && !is_keyed() && may_store_by_key(type.traits());
+  }
   /// Whether its partitions are divided into lanes; see runtime/worker/intake/input_lanes.hpp. A job has none, because
   /// nothing tells it whether the other processes that run it can read them.
   bool has_lanes() const { return node.has_value() && is_keyed() && has_repartition_topic(); }
+  /// The inputs at whose gaps it stops. It deletes the records of its own topics itself.
+  std::set<std::string> gapless_topics() const {
+    if (definition.on_gap != metadata::actor_on_gap::stop)
+      return {};
+    std::set<std::string> topics{definition.inputs.begin(),
+                                 definition.inputs.end() - (has_repartition_topic() ? 1 : 0)};
+    topics.erase(replay_topic);
+    return topics;
+  }
   bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
   std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }

@@ -53,12 +53,33 @@ result<void> stream_machine::add_notice(const client::partition_notice& notice, 
 }
 
 void stream_machine::note_gap(const client::partition_notice& notice) {
-  const auto text = describe_input_gap(notice);
+  const auto must_stop = notice.next > notice.from && stream_.gapless_topics.contains(notice.topic);
+  const auto text =
+      describe_input_gap(notice) + (must_stop ? "" : "; continuing at " + std::to_string(notice.next.value()));
   emit(effect::warn{settings().actor + ": " + text});
   history().status->update([&](instance_status& status) {
     ++status.input_gaps;
     set_last_error(status, text);
   });
+  if (!must_stop || gap_)
+    return;
+  gap_ = notice;
+  if (current_phase() == phase::running)
+    finish(true); // the records that have arrived may be gone from the topic too
+}
+
+/// A placeholder stands for whatever the beginning is. If the very first record is stuck, it would hide a later gap.
+bool stream_machine::commit_first_position(const batch_cursor& cursor) {
+  const auto& input = cursor.input();
+  if (has_position_.contains(input) || !stream_.gapless_topics.contains(input.topic)
+      || !history().status->get().blocked_at)
+    return false;
+  has_position_.insert(input);
+  if (!input_->has_lanes()) // which note their positions between steps
+    input_->queue().note_position(cursor);
+  has_uncommitted_ = true;
+  request_commit();
+  return checkpoint();
 }
 
 void stream_machine::take_input_news() {
@@ -196,6 +217,8 @@ bool stream_machine::run_records() {
     refuse(verdict.why, record_id{input.topic, input.partition.value(), first});
     return true;
   }
+  if (!is_trying_alone_ && commit_first_position(*cursor))
+    return true;
   auto dead = dead_letters(input);
   auto full = history().failures.next_without_room(input, first);
   auto was_full = full && full->first == first && !dead.contains(first);
@@ -242,7 +265,9 @@ bool stream_machine::may_have_room(std::size_t full_at_bytes) const {
 bool stream_machine::on_idle() {
   if (stream_.keeps_batches ? checkpoint() : commit_crash_marks())
     return true;
-  if (current_phase() == phase::draining)
+  if (current_phase() == phase::draining && gap_)
+    fail_at_gap();
+  else if (current_phase() == phase::draining)
     finish(false);
   return current_phase() == phase::finishing;
 }
@@ -321,6 +346,8 @@ void stream_machine::on_committed() {
   const auto& positions = input_->queue().positions();
   has_uncommitted_ = false;
   history().failures.committed(positions);
+  for (const auto& [input, position] : positions)
+    has_position_.insert(input);
   if (!stream_.commits_manually)
     crashes_.committed(positions);
   history().status->update([&](instance_status& status) { show_commit(status, positions); });
@@ -373,6 +400,15 @@ void stream_machine::refuse(const std::string& why, const std::optional<record_i
   show_blocked(record);
   if (stream_.is_job)
     crashes_.forgive();
+  finish(false);
+}
+
+void stream_machine::fail_at_gap() {
+  history().failure_code = errc::offset_out_of_range;
+  history().note_failure(describe_input_gap(*gap_) + "; to continue without them, run `troupe actor skip "
+                             + settings().actor + "`, or set on_gap = \"continue\"",
+                         std::nullopt);
+  show_blocked(record_id{gap_->topic, gap_->partition.value(), gap_->from.value()});
   finish(false);
 }
 

@@ -15,6 +15,8 @@ struct stream_settings {
   bool is_job = false; ///< in a client's process, whose next run gets new attempts after a refusal
   bool commits_manually = false;
   std::shared_ptr<intake> lanes{}; ///< null: batches are handled as they arrive
+  /// The instance fails if records of these are deleted before it has read them. Other gaps are only reported.
+  std::set<std::string> gapless_topics{};
 };
 
 class stream_machine final : public step_machine {
@@ -62,6 +64,7 @@ private:
   void take_input_news();
   void release_batches();
   void note_gap(const client::partition_notice& notice);
+  bool commit_first_position(const batch_cursor& cursor);
   bool run_times();
   /// Whether the records from `first` on need neither a verdict of their own nor a dead letter.
   bool is_ordinary(const client::named_partition& input, std::int64_t first) const;
@@ -74,6 +77,7 @@ private:
   bool commit_crash_marks();
   bool enter_record_trial(const crash_verdict& verdict, const record_id& record);
   void refuse(const std::string& why, const std::optional<record_id>& record);
+  void fail_at_gap();
   void show_result(const handler_step& step);
   void show_blocked(const std::optional<record_id>& record);
 
@@ -89,6 +93,8 @@ private:
   client::partition_set told_partitions_; ///< to the current handler
   start_offsets starts_;
   bool must_confirm_ = false;
+  client::partition_set has_position_;          ///< these have no placeholder as their commit
+  std::optional<client::partition_notice> gap_; ///< the instance fails there, once it has handled what came before
 
   std::optional<steady_instant> started_;      ///< when the first start() returned or threw
   std::optional<steady_instant> first_timers_; ///< by then, each timer that start() has set has run

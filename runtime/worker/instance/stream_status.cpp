@@ -11,8 +11,7 @@ std::string describe_input_gap(const client::partition_notice& notice) {
   return client::named_partition{notice.topic, notice.partition}.to_string() + " no longer has offset " + from + ": "
          + (notice.next > notice.from
                 ? "offsets " + from + " to " + std::to_string(notice.next.value() - 1) + " were deleted unread"
-                : "the partition was truncated or created again")
-         + "; continuing at " + std::to_string(notice.next.value());
+                : "the partition was truncated or created again");
 }
 
 void show_step(instance_status& status, std::int32_t instance, const handler_step& step) {

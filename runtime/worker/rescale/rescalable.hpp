@@ -1,0 +1,13 @@
+// Which types of actors need a rescale when their inputs get more partitions.
+#pragma once
+
+#include <troupe/handler_traits.hpp>
+
+namespace troupe::worker {
+
+/// The state of a delay or a file sink belongs to records that it has read, so it is right where it is.
+constexpr bool may_store_by_key(const handler_traits& traits) {
+  return !traits.is_stateless && !traits.delays_records && !traits.writes_files;
+}
+
+} // namespace troupe::worker
