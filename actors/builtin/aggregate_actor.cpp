@@ -24,7 +24,6 @@ public:
     read.reject_unknown();
     read.require_valid();
     context_ = in;
-    options.times.tolerate_unknown_zones([this](const std::string& problem) { context_.report_problem(problem); });
     current_.emplace(message{}, options.nulls);
     needed_ = options.figures.fields();
     if (!options.time.empty() && std::ranges::count(needed_, options.time.front().steps, &field_path::steps) == 0)

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 
 namespace troupe::builtin::lua {
 
@@ -14,7 +15,8 @@ namespace json = schema::json;
 
 namespace {
 
-/// Keys of a decoded table's metatable. The originals map a key to troupe.null or to the digits of a number.
+/// Keys of a decoded table's metatable. The originals map a key to troupe.null or to the digits of a number. The
+/// key -N is set if the Nth decoded item was an array.
 enum layout_key : int { is_array_key = 1, originals_key, first_name_key };
 
 constexpr auto null_type = "null";
@@ -62,6 +64,10 @@ bool push_number(lua_State* vm, const std::string& digits) {
     lua_pushnumber(vm, *real);
     std::string shortest;
     json::print_real(shortest, *real);
+    auto& call = sandbox::of(vm);
+    call.decimals().note(*real, digits, shortest == digits);
+    if (call.decimals().size_bytes() > call.limits().memory_bytes)
+      raise_error(vm, "the decimals that this call has read need more than options.memory_limit");
     return shortest == digits;
   } else {
     push_long_number(vm, digits);
@@ -188,6 +194,35 @@ public:
   }
 
   bool was_array() const { return was_array_; }
+  bool has_layout() const { return layout_ != 0; }
+
+  /// Where the key at this index was among the decoded items, from 1. Nothing if the script has added the field.
+  std::optional<lua_Integer> decoded_position(int key) const {
+    if (layout_ == 0)
+      return std::nullopt;
+    if (lua_isinteger(vm_, key))
+      return lua_tointeger(vm_, key);
+    for (lua_Integer at = first_name_key;; ++at) {
+      const auto is_end = lua_rawgeti(vm_, layout_, at) == LUA_TNIL;
+      const auto is_found = lua_rawequal(vm_, key, -1) != 0;
+      lua_pop(vm_, 1);
+      if (is_end)
+        return std::nullopt;
+      if (is_found)
+        return at - first_name_key + 1;
+    }
+  }
+
+  /// Whether the key at this index had an array when the table was decoded.
+  bool had_array_at(int key) const {
+    const auto position = decoded_position(key).value_or(0);
+    if (position <= 0)
+      return false;
+    const auto is_array = lua_rawgeti(vm_, layout_, -position) != LUA_TNIL;
+    lua_pop(vm_, 1);
+    return is_array;
+  }
+
   void close() const { lua_settop(vm_, contents_ - 1); }
 
 private:
@@ -225,17 +260,18 @@ public:
   table_printer(lua_State* vm, std::string_view name, std::string& out, std::size_t described_bytes = 0)
       : vm_(vm), name_(name), out_(out), described_bytes_(described_bytes) {}
 
-  void print(int index) {
+  /// `parent` has the value under the key of print_entry().
+  void print(int index, const open_table* parent = nullptr) {
     if (is_describing() && out_.size() > described_bytes_)
       return;
     if (const auto type = lua_type(vm_, index); type == LUA_TTABLE)
-      print_table(index);
+      print_table(index, parent);
     else if (type == LUA_TSTRING)
       print_text(text_at(vm_, index));
     else if (lua_isinteger(vm_, index))
       out_ += std::to_string(lua_tointeger(vm_, index));
     else if (type == LUA_TNUMBER && (is_describing() || std::isfinite(lua_tonumber(vm_, index))))
-      json::print_real(out_, lua_tonumber(vm_, index));
+      print_decimal(lua_tonumber(vm_, index), parent);
     else if (type == LUA_TBOOLEAN)
       out_ += lua_toboolean(vm_, index) != 0 ? "true" : "false";
     else if (type == LUA_TUSERDATA)
@@ -263,7 +299,27 @@ private:
     json::print_string(out_, printable(text));
   }
 
-  void print_table(int index) {
+  void print_decimal(double value, const open_table* parent) {
+    const auto* known = is_describing() ? nullptr : sandbox::of(vm_).decimals().find(value);
+    if (known != nullptr && !known->is_ambiguous) {
+      out_ += known->digits;
+      return;
+    }
+    // print_entry() has written the long decimals that are in their own fields, so a decoded field has a short one.
+    if (known != nullptr && (parent == nullptr || !parent->decoded_position(key_slots_[depth_ - 1])))
+      reject("it is " + known->digits.substr(0, 40)
+             + " or another number of the input that Lua cannot tell from it; leave both in their fields");
+    json::print_real(out_, value);
+  }
+
+  /// An empty table that the script has made takes the kind of the field that it replaces.
+  bool is_empty_array(const open_table& table, const open_table* parent) const {
+    if (table.has_layout())
+      return table.was_array();
+    return parent != nullptr && parent->had_array_at(key_slots_[depth_ - 1]);
+  }
+
+  void print_table(int index, const open_table* parent) {
     if (depth_ == table_depth_max && is_describing())
       return void(out_ += "...");
     if (depth_ == table_depth_max)
@@ -276,7 +332,7 @@ private:
         reject("its keys must be all strings, or 1 to n without gaps; use tostring() for a key that is a number");
       return describe_any_keys(table);
     }
-    const auto is_array = !positions.empty() || (names.empty() && table.was_array());
+    const auto is_array = !positions.empty() || (names.empty() && is_empty_array(table, parent));
     out_ += is_array ? '[' : '{';
     for (const auto position : positions) {
       lua_pushinteger(vm_, position);
@@ -316,7 +372,7 @@ private:
     if (!digits.empty() && strings::to_number<double>(digits) == lua_tonumber(vm_, -1))
       out_ += digits;
     else
-      print(-1);
+      print(-1, &table);
     out_ += ',';
     --depth_;
     lua_pop(vm_, 2);
@@ -439,6 +495,10 @@ void fill_table(lua_State* vm, const json::value& value) {
       push_text(vm, item.key);
       lua_pushvalue(vm, -1);
       lua_rawseti(vm, -3, first_name_key + position++);
+    }
+    if (item.is(json::kind::array)) {
+      lua_pushboolean(vm, 1);
+      lua_rawseti(vm, -3, -position);
     }
     if (item.is(json::kind::null) && !is_array) {
       lua_pushnil(vm);

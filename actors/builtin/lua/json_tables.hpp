@@ -1,8 +1,8 @@
 // Converts between JSON and Lua values, so that what a script does not change is written as it was read.
 //
 // The metatable of a decoded table holds what a Lua table cannot: the order of the fields, whether it is an array, its
-// null fields, and the digits of numbers such as 1.50. troupe.null and numbers beyond Lua's range are userdata with
-// their JSON text.
+// null fields, which of its items were arrays, and the digits of numbers such as 1.50. troupe.null and numbers beyond
+// Lua's range are userdata with their JSON text. long_decimals.hpp has the digits of decimals that a script moves.
 #pragma once
 
 #include "actors/builtin/lua/sandbox.hpp"

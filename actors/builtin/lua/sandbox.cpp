@@ -220,6 +220,7 @@ std::optional<script_failure> sandbox::run(const action& body) {
   cpu_deadline_.reset();
   abort_cause_ = nullptr;
   gsub_results_ = {};
+  decimals_.clear();
   lua_pushcfunction(thread_, guarded<enter>);
   int results = 0;
   running_ = &body;

@@ -3,6 +3,8 @@
 // Lua is compiled as C++, so its errors are exceptions and run destructors.
 #pragma once
 
+#include "actors/builtin/lua/long_decimals.hpp"
+
 #include <troupe_lua.h>
 
 #include <chrono>
@@ -49,6 +51,8 @@ public:
   std::optional<script_failure> run(const action& body);
 
   const script_limits& limits() const { return limits_; }
+  /// Of the current call.
+  long_decimals& decimals() { return decimals_; }
   /// Ends the call if its time is over. A loop in C++ must call this, because Lua's hook does not run there.
   void check_time(lua_State* vm);
   /// Ends the call with an error that pcall() does not catch.
@@ -76,6 +80,7 @@ private:
   std::chrono::nanoseconds checked_at_{};
   std::optional<std::chrono::nanoseconds> cpu_deadline_;
   std::exception_ptr abort_cause_;
+  long_decimals decimals_;
   std::pair<const void*, lua_Integer> gsub_results_{}; ///< the latest of this call
   std::unique_ptr<lua_State, void (*)(lua_State*)> main_;
   lua_State* thread_ = nullptr; ///< calls run in a coroutine, whose stack still shows the line after any error
