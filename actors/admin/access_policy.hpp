@@ -18,6 +18,7 @@ struct access_policy {
   bool is_known = true;                            ///< false until it has
   std::vector<security::authorizer> broker_acls{}; ///< each must allow a request, besides the node's own
   bool allows_anonymous_changes = false;
+  std::optional<metadata::acl_rules> follower_rules{}; ///< by config::rules_of_follower()
 
   static access_policy of(const config::admin_address& listener, const config::node_options& options) {
     auto own = config::client_rules_of(options);
@@ -29,7 +30,8 @@ struct access_policy {
             follows_brokers,
             !follows_brokers,
             {},
-            options.allow_insecure_console};
+            options.allow_insecure_console,
+            config::rules_of_follower(options)};
   }
 
   bool enforces_acls() const { return own.enforces_acls || !broker_acls.empty(); }

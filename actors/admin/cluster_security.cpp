@@ -20,6 +20,17 @@ void tighten(access_policy& policy, const config::client_rules& broker) {
   policy.broker_acls.emplace_back(super_users.value_or(std::set<std::string>{}), broker.allows_if_no_acl);
 }
 
+void inherit_rules(access_policy& policy, const metadata::metadata_image& image) {
+  if (!policy.follower_rules)
+    return;
+  const auto rules = metadata::inherited_acl_rules(image, *policy.follower_rules);
+  if (!rules)
+    return;
+  policy.own.enforces_acls = true;
+  policy.own.allows_if_no_acl = rules->allows_if_no_acl;
+  policy.own.super_users = rules->super_users;
+}
+
 } // namespace
 
 void cluster_security::learn(const security_reports& reports) {
@@ -38,6 +49,7 @@ broker_epochs cluster_security::unreported(const metadata::metadata_image& image
 }
 
 access_policy cluster_security::policy(access_policy own, const metadata::metadata_image& image) const {
+  inherit_rules(own, image);
   if (!own.follows_brokers)
     return own;
   std::vector<config::client_rules> distinct{own.own};

@@ -2,6 +2,7 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/acl_rules.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
 #include <spdlog/spdlog.h>
@@ -18,6 +19,8 @@ constexpr std::int64_t journal_full_patience_ns = 3'000 * ns_per_ms;
 /// By then the other nodes have reported their disks, if those are just as slow.
 constexpr std::int64_t first_hand_over_after = monitoring::observations_per_second * 3 / 2;
 constexpr std::int64_t successor_silence_max_ms = 300;
+/// The request_tag::part of a report of ACL rules, for which the lease does not wait.
+constexpr std::uint32_t acl_rules_part = 1;
 
 metadata::sickness sickness_of_disk(const monitored_disk& one) {
   const auto& options = one.disk->options();
@@ -46,10 +49,15 @@ public:
     resume_lease();
     observe_later();
     return {
-        [this](const metadata_update& m) { image_ = m.image; },
+        [this](const metadata_update& m) {
+          image_ = m.image;
+          report_acl_rules();
+        },
         [this](const quorum_leader& m) { leads_quorum_ = m.leader == settings_.self; },
         [this](const quorum_view& m) { hand_over(m); },
         [this](const controller_reply& m) {
+          if (m.tag.part == acl_rules_part)
+            return;
           if (m.code == errc::none)
             settings_.health->controller_version = m.version;
           reported_version_ = std::max(reported_version_, m.version);
@@ -67,6 +75,7 @@ private:
       log_change(before);
       publish();
       report(sickness_ != before);
+      report_acl_rules();
       if (settings_.driver)
         step_back_in_quorum();
       settings_.check_certificates();
@@ -202,6 +211,25 @@ private:
     }
   }
 
+  /// At most once a second, until the metadata shows them.
+  void report_acl_rules() {
+    const auto* known = own_broker();
+    if (known == nullptr || !settings_.acl_rules)
+      return;
+    auto report = *settings_.acl_rules;
+    std::optional<metadata::acl_rules> rules;
+    if (report.is_enabled)
+      rules = metadata::acl_rules{report.super_users, report.allows_if_no_acl};
+    const auto now_ns = settings_.clock->monotonic_ns();
+    if (now_ns < next_acl_report_ns_ || metadata::acl_rule_changes(*image_, known->node, rules).empty())
+      return;
+    next_acl_report_ns_ = now_ns + 1'000 * ns_per_ms;
+    report.node = known->node;
+    report.epoch = known->epoch;
+    self_->send(settings_.controller,
+                controller_request{{0, acl_rules_part}, std::move(report), caf::actor_cast<controller_client>(self_)});
+  }
+
   void ask(metadata::command what) {
     since_report_ = 0;
     ++unanswered_;
@@ -259,6 +287,7 @@ private:
   bool leads_quorum_ = false;
   bool is_searching_ = false;
   std::int64_t scheduled_ns_ = 0;
+  std::int64_t next_acl_report_ns_ = 0;
   int unanswered_ = 0;                          ///< reports
   metadata::metadata_version reported_version_; ///< shows what the controller has made of the others
   // These count observations.

@@ -48,6 +48,8 @@ struct health_monitor_settings {
   std::function<void()> check_producers = [] {};
   std::function<void(const metadata::metadata_image&)> check_options{};                                ///< may be null
   std::function<void(const metadata::metadata_image&, const metadata::broker& own)> check_listeners{}; ///< may be null
+  /// Reported whenever the metadata says something else. Nothing without authorizer_enable; node and epoch are not set.
+  std::optional<metadata::report_acl_rules> acl_rules{};
 };
 
 caf::actor spawn_health_monitor(caf::actor_system& system, health_monitor_settings settings);

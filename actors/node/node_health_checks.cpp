@@ -1,9 +1,11 @@
 #include "actors/node/node_health_checks.hpp"
 
 #include "actors/broker/data_directory.hpp"
+#include "actors/node/directory_exposure.hpp"
 #include "actors/node/directory_upkeep.hpp"
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
+#include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/missing_listeners.hpp"
@@ -79,11 +81,12 @@ std::function<void()> certificate_check(const node_parts& parts, const node_shar
 }
 
 auto option_check_of(const node_parts& parts) {
-  const auto* acls = parts.ports.security ? parts.ports.security->acls() : nullptr;
   return [board = parts.watch.warnings, clock = parts.ports.clock, storage_warning = parts.ports.storage_warning,
           lacks_password = !parts.options.bootstrap_user.empty() && parts.options.is_controller()
                            && parts.ports.security->bootstrap_credentials().empty(),
-          is_open = acls && acls->is_super_user(security::principal{}),
+          services = parts.ports.security, exposure = parts.ports.exposure, self = node_id{parts.options.node_id},
+          refuses_acls =
+              parts.options.is_broker() && parts.options.authorizer_enable_is_set && !parts.options.authorizer_enable,
           has_logins = std::ranges::any_of(config::effective_listeners(parts.options), config::authenticates_clients)](
              const metadata::metadata_image& image) {
     auto post = [&](const char* subject, const std::string& text) {
@@ -93,10 +96,28 @@ auto option_check_of(const node_parts& parts) {
     post("storage", storage_warning);
     if (lacks_password && !image.cluster_id().empty() && !image.security().had_users())
       post("bootstrap", "the cluster has no user, and bootstrap_password_file does not exist: create it, and restart");
-    if (is_open && (has_logins || !image.security().users().empty()))
+    const auto* acls = services ? services->acls() : nullptr;
+    const auto is_secured = has_logins || !image.security().users().empty();
+    if (exposure && is_secured)
+      post("directories", exposure->warning());
+    if (const auto other = refuses_acls ? metadata::other_enforcing_broker(image, self) : std::nullopt)
+      post("security", fmt::format("this broker has authorizer_enable = false and permits everything, while broker {} "
+                                   "enforces ACLs: remove the option, or set it to false on every broker",
+                                   other->value()));
+    if (is_secured && acls != nullptr && acls->is_super_user(security::principal{}))
       post("security", "User:ANONYMOUS is a super user, so any Kafka or HTTP listener that needs no login gives full "
                        "access: remove it from super_users");
   };
+}
+
+std::optional<metadata::report_acl_rules> acl_report_of(const config::node_options& options) {
+  if (config::rules_of_follower(options))
+    return std::nullopt;
+  return metadata::report_acl_rules{.node = {},
+                                    .epoch = {},
+                                    .is_enabled = options.authorizer_enable,
+                                    .super_users = options.super_users,
+                                    .allows_if_no_acl = options.allow_everyone_if_no_acl_found};
 }
 
 auto listener_check(const node_parts& parts) {
@@ -178,6 +199,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
   settings.check_producers = producer_check(parts, shared);
   settings.check_options = option_check_of(parts);
   settings.check_options(*metadata::metadata_image::empty()); // what the options alone show is said before "ready"
+  settings.acl_rules = acl_report_of(parts.options);
   settings.check_certificates = certificate_check(parts, shared);
   if (cluster.gate) {
     settings.check_listeners = listener_check(parts);

@@ -92,10 +92,13 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   }
   // Heartbeats pass through these actors, and must not wait behind thousands of partitions.
   auto own_threads = parts.ports.own_threads && gate;
-  std::function observe{[acls = parts.ports.declared_acls](const metadata_update& update) {
-    if (acls)
-      acls->on_metadata(*update.image);
-  }};
+  std::function observe{
+      [acls = parts.ports.declared_acls, security = parts.ports.security](const metadata_update& update) {
+        if (security)
+          security->on_metadata(*update.image);
+        if (acls)
+          acls->on_metadata(*update.image);
+      }};
   auto cache = root.adopt(tree::metadata_cache,
                           spawn_on_thread(system, own_threads, observed_metadata_cache, std::move(observe)));
   if (gate)

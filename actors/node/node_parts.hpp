@@ -28,6 +28,7 @@
 namespace troupe {
 
 class admin_handover;
+class directory_exposure;
 class application;
 class port_reservation;
 struct declared_names;
@@ -84,6 +85,7 @@ struct node_ports {
   monitoring::checked_clock* checked_clock = nullptr;
   std::shared_ptr<security::declared_acls> declared_acls{}; ///< of the node's file; may be null
   std::string storage_warning{};                            ///< from check_temporary_storage()
+  std::shared_ptr<directory_exposure> exposure{};           ///< null: the directories are not checked
   std::shared_ptr<const declared_names> declared{};         ///< of the node's file; may be null
 };
 

@@ -1,5 +1,6 @@
 #include "actors/node/run_node.hpp"
 
+#include "actors/node/directory_exposure.hpp"
 #include "actors/node/logging.hpp"
 #include "actors/node/memory_governor.hpp"
 #include "actors/node/memory_heir.hpp"
@@ -217,6 +218,8 @@ int run_node_process(const config::node_options& options, const application* typ
   if (!storage_warning)
     return refuse(storage_warning.error().detail, exit_misconfigured);
   ports.storage_warning = *storage_warning;
+  ports.exposure = std::make_shared<directory_exposure>(options);
+  ports.exposure->refresh();
   ports.declared_acls = std::move(acls);
   ports.declared = std::move(declared);
   ports.runs_actors = types != nullptr;
@@ -236,7 +239,10 @@ int run_node_process(const config::node_options& options, const application* typ
     return refuse(parts.error().message() + sandbox_hint(parts.error().detail));
   signals.reclaim();
   auto security = parts->ports.security;
-  hangup.serve([&options, security] { reload_credentials(options, *security); });
+  hangup.serve([&options, security, exposure = ports.exposure] {
+    reload_credentials(options, *security);
+    exposure->refresh();
+  });
   const auto connect_resets = serve_password_resets(options.data_directory, security);
   node_events events;
   events.ready = [&](const node_access& access) {

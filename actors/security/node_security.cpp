@@ -3,6 +3,7 @@
 #include "actors/security/audit_log.hpp"
 #include "actors/security/declared_acls.hpp"
 #include "actors/security/jwks_source.hpp"
+#include "config/node/admin_listener.hpp"
 #include "config/node/host_checks.hpp"
 #include "config/node/security_checks.hpp"
 #include "runtime/base/strings.hpp"
@@ -15,6 +16,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include <atomic>
+#include <deque>
+
 namespace troupe::security {
 
 using metadata::security_image;
@@ -23,13 +27,22 @@ struct node_security::state {
   const clock_port* clock = nullptr;
   std::vector<sasl_mechanism> mechanisms;
   principal_mapper mapper;
-  std::optional<authorizer> acls;
+  std::atomic<const authorizer*> acls{nullptr};
+  std::mutex rules_mutex;
+  std::deque<authorizer> authorizers; ///< all that `acls` has pointed to, since a request may still use an earlier one
+  std::optional<metadata::acl_rules> own_rules; ///< only without authorizer_enable
+  std::optional<metadata::acl_rules> inherited_rules;
   std::shared_ptr<const declared_acls> declared;
   std::vector<metadata::credential_record> bootstrap;
   std::optional<jwks_source> jwks;
   std::unique_ptr<audit_log> audit;
   std::mutex quotas_mutex;
   quota_tracker quotas;
+
+  void enforce(const metadata::acl_rules& rules) {
+    auto super_users = parse_super_users(rules.super_users).value_or(std::set<std::string>{});
+    acls = &authorizers.emplace_back(std::move(super_users), rules.allows_if_no_acl);
+  }
 
   result<void> load_jwks(const config::node_options& options) {
     if (options.sasl_oauthbearer_jwks_endpoint_url.empty())
@@ -102,7 +115,8 @@ result<std::shared_ptr<node_security>> node_security::create(const config::node_
   parts->mapper = *principal_mapper::parse(options.ssl_principal_mapping_rules);
   parts->declared = std::move(declared);
   if (options.authorizer_enable)
-    parts->acls.emplace(*parse_super_users(options.super_users), options.allow_everyone_if_no_acl_found);
+    parts->enforce({options.super_users, options.allow_everyone_if_no_acl_found});
+  parts->own_rules = config::rules_of_follower(options);
   for (auto load : {&state::load_bootstrap_user, &state::load_jwks, &state::open_audit_log})
     if (auto loaded = (*parts.*load)(options); !loaded)
       return fail(std::move(loaded));
@@ -167,17 +181,34 @@ result<void> node_security::reload_signing_keys(const config::node_options& opti
   return state_->jwks ? state_->load_jwks(options) : result<void>{};
 }
 
-const authorizer* node_security::acls() const { return state_->acls ? &*state_->acls : nullptr; }
+void node_security::on_metadata(const metadata::metadata_image& image) const {
+  if (!state_->own_rules)
+    return;
+  const auto rules = metadata::inherited_acl_rules(image, *state_->own_rules);
+  const std::lock_guard lock{state_->rules_mutex};
+  if (rules == state_->inherited_rules)
+    return;
+  state_->inherited_rules = rules;
+  if (rules) {
+    state_->enforce(*rules);
+    spdlog::info("node: enforcing ACLs with super_users '{}', because a broker has set authorizer_enable",
+                 rules->super_users);
+  } else {
+    state_->acls = nullptr;
+    spdlog::info("node: no longer enforcing ACLs, because the brokers have set authorizer_enable = false");
+  }
+}
+
+const authorizer* node_security::acls() const { return state_->acls; }
 
 const declared_acls* node_security::declared() const { return state_->declared.get(); }
 
 bool node_security::authorize(const security_image& image, const principal& client, acl_operation operation,
                               acl_resource resource, std::string_view name, std::string_view request) const {
-  if (!state_->acls)
+  const auto* rules = acls();
+  if (rules == nullptr)
     return true;
-  auto allows = [&](const security_image& acls) {
-    return state_->acls->allows(acls, client, operation, resource, name);
-  };
+  auto allows = [&](const security_image& acls) { return rules->allows(acls, client, operation, resource, name); };
   const auto restrictions = state_->declared ? state_->declared->restrictions(resource) : nullptr;
   if (allows(image) && (!restrictions || allows(*restrictions)))
     return true;

@@ -14,6 +14,10 @@ namespace troupe::config {
 struct node_options;
 }
 
+namespace troupe::metadata {
+class metadata_image;
+}
+
 namespace troupe::security {
 
 class audit_log;
@@ -50,7 +54,11 @@ public:
   /// Loads the JWKS and its CA file again, if configured, and blocks meanwhile. A failure keeps the previous keys.
   result<void> reload_signing_keys(const config::node_options& options) const;
 
-  /// Null if ACLs are disabled.
+  /// Without authorizer_enable, takes the rules of the brokers that set it. It must see each image before any request
+  /// does.
+  void on_metadata(const metadata::metadata_image& image) const;
+
+  /// Null if ACLs are disabled. The result stays valid, but a later call may return another.
   const authorizer* acls() const;
   /// Null if the node has no file.
   const declared_acls* declared() const;

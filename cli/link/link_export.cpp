@@ -3,6 +3,7 @@
 #include "actors/operations/link/cut_transactions.hpp"
 #include "cli/consume/record_format.hpp"
 #include "cli/consume/record_reader.hpp"
+#include "runtime/base/closed_directory.hpp"
 
 #include <cstdio>
 #include <cstring>
@@ -129,7 +130,7 @@ result<std::vector<exported_file>> export_losses(admin_client& admin, const std:
       by_file[{loss.topic, true}].push_back(undecided);
   }
   std::error_code problem;
-  if (std::filesystem::create_directories(directory, problem); problem)
+  if (create_closed_directories(directory, problem); problem)
     return fail(errc::io_error, "cannot create " + directory + ": " + problem.message());
   std::vector<exported_file> files;
   for (const auto& [key, ranges] : by_file) {

@@ -2,6 +2,7 @@
 
 #include "cli/up/process_guard.hpp"
 #include "runtime/base/bundle.hpp"
+#include "runtime/base/closed_directory.hpp"
 #include <troupe/check.hpp>
 
 #include <algorithm>
@@ -95,7 +96,7 @@ void prepare_child(int parent, int input) {
 
 result<child_process> start_child(const child_command& command) {
   std::error_code problem;
-  std::filesystem::create_directories(std::filesystem::path{command.log_path}.parent_path(), problem);
+  create_closed_directories(std::filesystem::path{command.log_path}.parent_path(), problem);
   rotate_log(command.log_path);
   open_file log{::open(command.log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640)};
   if (log.descriptor < 0)

@@ -48,6 +48,12 @@ client_rules client_rules_of(const node_options& node) {
           node.allow_everyone_if_no_acl_found, node.super_users};
 }
 
+std::optional<metadata::acl_rules> rules_of_follower(const node_options& node) {
+  if (node.authorizer_enable || node.authorizer_enable_is_set)
+    return std::nullopt;
+  return metadata::acl_rules{node.super_users, node.allow_everyone_if_no_acl_found};
+}
+
 bool admin_requires_login(const admin_address& admin, const client_rules& rules) {
   if (!admin.insecure)
     return admin.tls || rules.authenticates;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config/node/listener.hpp"
+#include "runtime/metadata/acl_rules.hpp"
 
 #include <optional>
 #include <string>
@@ -51,6 +52,9 @@ struct client_rules {
 };
 
 client_rules client_rules_of(const node_options& node);
+
+/// Of a node without authorizer_enable, for metadata::inherited_acl_rules(). Nothing if it has the option.
+std::optional<metadata::acl_rules> rules_of_follower(const node_options& node);
 
 /// Unless it is marked insecure, it requires a login if it uses TLS or if every Kafka listener requires one.
 bool admin_requires_login(const admin_address& admin, const client_rules& rules);

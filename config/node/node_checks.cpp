@@ -175,6 +175,7 @@ void node_reading::check() {
                           || kafka_network.contains("controller.quorum.bootstrap.servers");
   options.default_replication_factor_grows =
       !options.peer_listener.empty() && !said("default_replication_factor") && !has_kafka_quorum;
+  options.authorizer_enable_is_set = said("authorizer_enable");
   options.names_sasl_mechanisms = said("sasl_enabled_mechanisms");
   options.offsets_topic_replication_factor_is_set = said("offsets_topic_replication_factor");
   options.transaction_state_log_replication_factor_is_set = said("transaction_state_log_replication_factor");

@@ -115,10 +115,10 @@ mistakes warnings_for(const node_reading& node, const std::vector<node_options>&
     found.push_back({node.where("group_consumer_session_timeout_ms"),
                      "'group_consumer_session_timeout_ms' is not larger than 'group_consumer_heartbeat_interval_ms'",
                      "members time out between their heartbeats"});
-  if (options.is_broker() && !options.authorizer_enable
+  if (options.is_broker() && !options.authorizer_enable && options.authorizer_enable_is_set
       && std::ranges::any_of(nodes, [](auto& other) { return other.is_broker() && other.authorizer_enable; }))
     found.push_back({node.where("authorizer_enable"), "broker " + options.name + " enforces no ACLs, but others do",
-                     "its clients may do everything; set authorizer_enable on every node"});
+                     "its clients may do everything; remove authorizer_enable = false"});
   warn_of_ranges(node, found);
   warn_of_replication(node, found);
   warn_of_access(node, found);

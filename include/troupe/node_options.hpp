@@ -171,6 +171,8 @@ struct node_options {
 
   // --- authentication and authorization: docs/security.md ---
   bool authorizer_enable = false;
+  /// Without this, `authorizer_enable = false` is only the default: the node enforces ACLs if the cluster does.
+  bool authorizer_enable_is_set = false;
   std::string super_users;
   bool allow_everyone_if_no_acl_found = false;
   std::string native_principal = "User:native";

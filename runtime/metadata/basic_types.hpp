@@ -26,6 +26,8 @@ using writer_token = named<struct writer_token_tag, std::uint32_t>;
 constexpr node_id no_leader{-1};
 /// Stands for all brokers in a broker_config_record.
 constexpr node_id every_broker{-1};
+/// In a broker_config_record, marks an entry of acl_rules.hpp. No client can name it. -2 is used in tier snapshots.
+constexpr node_id acl_rules_holder{-3};
 
 /// Where clients reach a broker, one for each listener.
 struct endpoint {

@@ -446,6 +446,16 @@ struct report_sick_directories {
   std::vector<std::pair<topic_id, partition_id>> replicas = {}; ///< all in those directories
 };
 
+/// A broker's explicit authorizer_enable; see acl_rules.hpp. Answered with a fencing_reply. It is sent only from
+/// metadata.version 16 on, which every controller that lacks this command refuses.
+struct report_acl_rules {
+  node_id node;
+  broker_epoch epoch;
+  bool is_enabled = false;
+  std::string super_users = {};
+  bool allows_if_no_acl = false;
+};
+
 /// Sets broker::cordoned.
 struct report_cordon {
   node_id node;
@@ -584,7 +594,7 @@ struct command
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
           report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store,
-          abandon_histories, commit_local_starts, commit_borrowings, copy_borrowed_objects>> {
+          abandon_histories, commit_local_starts, commit_borrowings, copy_borrowed_objects, report_acl_rules>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

@@ -1,6 +1,7 @@
 #include "runtime/object_store/object_directory.hpp"
 
 #include "runtime/base/clock.hpp"
+#include "runtime/base/closed_directory.hpp"
 #include "runtime/object_store/object_store_checks.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/storage/fs/posix_file_system.hpp"
@@ -44,7 +45,7 @@ result<void> sync_folder(const std::string& path) {
 std::error_code create_folders(fs::path root, const fs::path& folder) {
   std::error_code code;
   for (auto name = folder.begin(); name != folder.end() && !code; ++name)
-    fs::create_directory(root /= *name, code);
+    create_closed_directory(root /= *name, code);
   return code;
 }
 
@@ -91,7 +92,7 @@ result<void> object_directory::prepare_uploads() {
   auto uploads = path_of(uploads_folder);
   for (const auto& path : {root_, uploads}) {
     std::error_code code;
-    auto is_new = !was_used_ && fs::create_directory(path, code);
+    auto is_new = !was_used_ && create_closed_directory(path, code);
     if (code == std::errc::permission_denied || code == std::errc::read_only_file_system)
       return fail(errc::permission_denied, "cannot write to " + folder_above(path) + ": " + code.message()
                                                + ". Make it writable for this user, or correct object_store");

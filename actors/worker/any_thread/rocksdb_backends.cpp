@@ -1,6 +1,7 @@
 #include "actors/worker/any_thread/rocksdb_backends.hpp"
 
 #include "actors/worker/any_thread/rocksdb_compactor.hpp"
+#include "runtime/base/closed_directory.hpp"
 #include "runtime/base/limits.hpp"
 
 #include <algorithm>
@@ -135,7 +136,7 @@ public:
     if (!claim(name))
       return fail(errc::in_use, "its previous user has not closed it yet");
     std::error_code code;
-    std::filesystem::create_directories(path_of(name), code);
+    create_closed_directories(path_of(name), code);
     const rocksdb_ptr<rocksdb_options_t> options{rocks_.options_create_copy(options_.get()), rocks_.options_destroy};
     silence_rocksdb(rocks_, memory_.get(), options.get());
     char* message = nullptr;

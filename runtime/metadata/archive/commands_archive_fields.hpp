@@ -399,6 +399,11 @@ void serialize(Archive& archive, report_sick_directories& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, report_acl_rules& r, unsigned version) {
+  fields<report_acl_rules>(archive, version, r.node, r.epoch, r.is_enabled, r.super_users, r.allows_if_no_acl);
+}
+
+template <class Archive>
 void serialize(Archive& archive, report_cordon& r, unsigned version) {
   fields<report_cordon>(archive, version, r.node, r.epoch, r.cordoned);
 }
@@ -508,6 +513,7 @@ TROUPE_ARCHIVED_CLASS(report_load, 1)
 TROUPE_ARCHIVED_CLASS(report_directory_load, 1)
 TROUPE_ARCHIVED_CLASS(report_sick_directories, 1)
 TROUPE_ARCHIVED_CLASS(report_cordon, 1)
+TROUPE_ARCHIVED_CLASS(report_acl_rules, 1)
 TROUPE_ARCHIVED_CLASS(report_logs::item, 1)
 TROUPE_ARCHIVED_CLASS(report_logs, 1)
 TROUPE_ARCHIVED_CLASS(describe_moves, 1)

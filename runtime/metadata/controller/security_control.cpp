@@ -1,5 +1,6 @@
 #include "runtime/metadata/controller/security_control.hpp"
 
+#include "runtime/metadata/acl_rules.hpp"
 #include "runtime/metadata/security_image.hpp"
 
 namespace troupe::metadata {
@@ -49,6 +50,17 @@ std::vector<record> security_records(const security_image& image, const alter_se
 }
 
 } // namespace
+
+fencing_reply security_control::decide(const report_acl_rules& what) {
+  if (auto refusal = check_broker(what.node, what.epoch); refusal != errc::none)
+    return {std::move(refusal)};
+  std::optional<acl_rules> rules;
+  if (what.is_enabled)
+    rules = acl_rules{what.super_users, what.allows_if_no_acl};
+  if (const auto changes = acl_rule_changes(image(), what.node, rules); !changes.empty())
+    add(std::vector<record>(changes.begin(), changes.end()));
+  return {};
+}
 
 alter_security_reply security_control::decide(const alter_security& what) {
   if (auto refused = exceeded_security_limit(image().security(), what); refused != errc::none)

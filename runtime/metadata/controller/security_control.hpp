@@ -10,6 +10,7 @@ public:
   using subject_control::subject_control;
 
   alter_security_reply decide(const alter_security& what);
+  fencing_reply decide(const report_acl_rules& what);
 
   /// Only once in a cluster's life, so that a deleted user or an old password never comes back.
   void bootstrap_users();

@@ -1,6 +1,7 @@
 // The machine's file system. Every error says which operation failed, on which path, where, and why.
 #include "runtime/storage/fs/posix_file_system.hpp"
 
+#include "runtime/base/closed_directory.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include <troupe/check.hpp>
 
@@ -296,12 +297,12 @@ public:
     if (path.empty() || path == "/" || path == ".")
       return {};
     auto parent = parent_of(path);
-    if (::mkdir(path.c_str(), 0777) != 0) {
+    if (::mkdir(path.c_str(), closed_directory_mode) != 0) {
       auto number = errno;
       if (number == ENOENT) {
         if (auto above = make_directories(parent); !above)
           return above;
-        if (::mkdir(path.c_str(), 0777) != 0 && errno != EEXIST)
+        if (::mkdir(path.c_str(), closed_directory_mode) != 0 && errno != EEXIST)
           return failure(errno, "make directory", path);
         return sync_directory(parent);
       }
@@ -319,7 +320,7 @@ public:
   }
 
   result<void> make_directory(const std::string& path) override {
-    if (::mkdir(path.c_str(), 0777) == 0 || (errno == EEXIST && is_directory(path)))
+    if (::mkdir(path.c_str(), closed_directory_mode) == 0 || (errno == EEXIST && is_directory(path)))
       return {};
     return failure(errno, "make directory", path);
   }
@@ -464,7 +465,7 @@ public:
 
 private:
   static int open_file(const std::string& path, int flags) {
-    return uninterrupted([&] { return ::open(path.c_str(), flags, 0666); });
+    return uninterrupted([&] { return ::open(path.c_str(), flags, closed_file_mode); });
   }
 
   static bool is_directory(const std::string& path) {

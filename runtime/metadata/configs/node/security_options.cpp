@@ -7,7 +7,7 @@ namespace {
 
 constexpr node_row security_rows[] = {
     node_row{"authorizer_enable", boolean, &node_options::authorizer_enable, 0, 0, "",
-             "Check every request against the ACLs. Set it on all nodes."},
+             "Check every request against the ACLs. A node without this option does so once a broker has enabled it."},
     node_row{"super_users", option_kind::list, &node_options::super_users, 0, 0, "",
              "Principals that ACLs do not restrict, such as User:admin, as a list or separated by semicolons."},
     node_row{"allow_everyone_if_no_acl_found", boolean, &node_options::allow_everyone_if_no_acl_found, 0, 0, "",

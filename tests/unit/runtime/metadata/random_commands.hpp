@@ -133,6 +133,8 @@ public:
       return commit_borrowings{node(), epoch(), {{id(), partition(), {text()}, flip(), leader_epoch{1}, 2}}, 3};
     case 41:
       return copy_borrowed_objects{id()};
+    case 42:
+      return report_acl_rules{node(), epoch(), flip(), text(), flip()};
     }
     CHECK(false, "a kind that there is not");
   }
