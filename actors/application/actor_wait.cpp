@@ -105,7 +105,7 @@ private:
   bool has_owner(const std::string& topic) {
     const auto configs = admin_.describe_configs({.name = topic});
     return configs && std::ranges::any_of(*configs, [](const auto& one) {
-             return one.name == metadata::owner_key && !one.value.value_or("").empty();
+             return one.name == metadata::owner_key && metadata::is_current_owner(one.value.value_or(""));
            });
   }
 

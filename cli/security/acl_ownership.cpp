@@ -1,5 +1,6 @@
 #include "cli/security/acl_ownership.hpp"
 
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/security/acl.hpp"
 
 namespace troupe::command {
@@ -76,7 +77,7 @@ std::optional<bool> acl_ownership::gives_up(const std::string& owner, const secu
 }
 
 bool acl_ownership::depends_on(const metadata::actor_definition& actor, const security::acl_binding& acl) const {
-  return serves_named_topic(acl, actor) && principals_of(plan_.file, actor).contains(acl.principal);
+  return metadata::serves_named_topic(acl, actor) && principals_of(plan_.file, actor).contains(acl.principal);
 }
 
 std::optional<std::string> acl_ownership::heir_of(const security::acl_binding& acl,

@@ -9,9 +9,11 @@
 #include "runtime/metadata/persistent_map.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::metadata {
 
@@ -30,6 +32,8 @@ inline std::string declared_entry(std::string_view kind, std::string_view name) 
   return std::string{kind}.append(" ").append(name);
 }
 inline std::string declared_entry(const acl_binding& acl) { return declared_entry("acl", deletion_name(acl)); }
+/// The inverse. Nothing for any other entry.
+std::optional<acl_binding> declared_acl(std::string_view entry);
 inline std::string file_owner(std::string_view name) { return std::string{file_owner_prefix}.append(name); }
 inline std::string actor_owner(std::string_view name) { return std::string{actor_owner_prefix}.append(name); }
 
@@ -37,6 +41,15 @@ using owner_set = std::set<std::string>;
 using owners_by_entry = std::map<std::string, owner_set>;
 
 /// Copies share their storage. No set of owners is empty.
-class declaration_table : public persistent_map<std::string, owner_set> {};
+class declaration_table : public persistent_map<std::string, owner_set> {
+public:
+  /// Without owners, it removes the entry.
+  void set_owners(const std::string& entry, owner_set owners);
+  /// The entries that an actor owns, in order. The cost follows their number.
+  std::vector<std::string> grants_of(std::string_view actor) const;
+
+private:
+  persistent_map<std::pair<std::string, std::string>, bool> grants_; ///< by the actor's owner and the entry
+};
 
 } // namespace troupe::metadata

@@ -453,10 +453,7 @@ private:
 
   void set_owners(const std::string& entry, owner_set owners) {
     auto next = std::make_shared<declaration_table>(image_->declarations());
-    if (declaration_table::editor entries{*next}; owners.empty())
-      entries.erase(entry);
-    else
-      entries.set(entry, std::move(owners));
+    next->set_owners(entry, std::move(owners));
     image_->declarations_ = std::move(next);
   }
 

@@ -21,27 +21,20 @@ bool can_record_owners(const metadata::metadata_image& image) {
   return image.level() >= metadata::metadata_level::recorded_owners;
 }
 
-/// Another actor whose definition names the topic, or a file that declares it while the actor's own files do not.
-/// Reading a changelog is no claim. Empty if there is none, and in a job.
+/// Empty if there is none, and in a job.
 std::string claimant_in(const metadata::image_ptr& image, const std::string& actor, const role_topic& topic) {
   if (!image)
     return {};
-  for (const auto& [name, configs] : image->actors()) {
-    auto other = metadata::parse_actor(name, configs);
-    if (!other || name == actor)
-      continue;
-    if (topic.role == metadata::topic_role::changelog) {
-      other->inputs.clear();
-      other->tables.clear();
-    }
-    if (metadata::names_topic(*other, topic.name))
-      return metadata::actor_owner(name);
-  }
-  const auto* own_files = image->declarations().find(metadata::declared_entry("actor", actor));
-  const auto* files = image->declarations().find(metadata::declared_entry("topic", topic.name));
-  if (own_files == nullptr || files == nullptr || std::ranges::find_first_of(*files, *own_files) != files->end())
-    return {};
-  return *files->begin();
+  auto files_of = [&](std::string_view kind, const std::string& name) {
+    const auto* owners = image->declarations().find(metadata::declared_entry(kind, name));
+    return owners != nullptr ? *owners : metadata::owner_set{};
+  };
+  metadata::topic_users users{.files_of_actor = files_of("actor", actor),
+                              .files_of_topic = files_of("topic", topic.name)};
+  for (const auto& [name, configs] : image->actors())
+    if (auto other = metadata::parse_actor(name, configs))
+      users.actors.push_back(std::move(*other));
+  return metadata::find_claimant(actor, topic.role, users).value_or("");
 }
 
 } // namespace
@@ -90,10 +83,10 @@ bool topic_claims::may_use(metadata::topic_role role) {
 /// A job that may not describe the configs relies on its commits.
 void topic_claims::read_owner(const role_topic& topic) {
   read_topic_config(self_, actor_, topic.name, metadata::owner_key, [this, topic](const std::string& owner) {
-    if (owner.empty())
-      read_ends(topic);
-    else
+    if (metadata::is_current_owner(owner))
       accept(topic);
+    else
+      read_ends(topic);
   });
 }
 

@@ -3,6 +3,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 namespace troupe::metadata {
 
@@ -30,24 +31,25 @@ bool is_maintained_by_link(const metadata_image& image, const acl_binding& acl) 
   });
 }
 
-std::vector<actor_definition> actors_except(const metadata_image& image, const std::string& excluded) {
-  std::vector<actor_definition> actors;
-  for (const auto& [name, configs] : image.actors())
-    if (auto actor = parse_actor(name, configs); actor && name != excluded)
-      actors.push_back(std::move(*actor));
-  return actors;
+bool has_acl(const metadata_image& image, const acl_binding& acl) {
+  const auto found = image.security().find_acls({acl.resource, acl.name, acl.pattern, acl.principal});
+  return std::ranges::count(found, acl) > 0;
 }
 
-/// Whether the ACL lets the actor read or write a topic that its definition names. The controller does not know the
-/// principal of the nodes, so an actor without a principal matches only the grant of another such actor.
-bool depends_on(const actor_definition& actor, const acl_binding& acl, const std::string& grantee_principal) {
-  const auto has_principal = actor.principal.empty() ? grantee_principal.empty() : actor.principal == acl.principal;
-  if (!has_principal || acl.resource != acl_resource::topic)
-    return false;
-  auto is_in = [&](const auto& topics) { return std::ranges::count(topics, acl.name) > 0; };
-  if (acl.operation == acl_operation::read)
-    return is_in(actor.inputs) || is_in(actor.tables);
-  return acl.operation == acl_operation::write && (is_in(actor.outputs) || actor.dead_letter_topic == acl.name);
+/// The other actors that run as `principal`. The controller does not know the principal of the nodes, so an actor
+/// without a principal matches only the grant of another such actor.
+std::vector<actor_definition> possible_heirs(const metadata_image& image, const std::string& grantee,
+                                             const std::string& grantee_principal, const std::string& principal) {
+  std::vector<actor_definition> actors;
+  for (const auto& [name, configs] : image.actors()) {
+    const auto own = explicit_principal(configs);
+    const auto has_principal = own.empty() ? grantee_principal.empty() : own == principal;
+    if (!has_principal || name == grantee)
+      continue;
+    if (auto actor = parse_actor(name, configs))
+      actors.push_back(std::move(*actor));
+  }
+  return actors;
 }
 
 } // namespace
@@ -93,31 +95,32 @@ void declaration_control::end_grants(const std::string& actor, const config_over
     return current.empty() ? acl.principal == former : acl.principal != current;
   };
   const auto owner = actor_owner(actor);
-  std::set<std::string> granted;
-  image().declarations().for_each([&](const std::string& entry, const owner_set& owners) {
-    if (owners.contains(owner))
-      granted.insert(entry);
-  });
-  if (granted.empty())
-    return;
-  const auto others = actors_except(image(), actor);
+  std::map<std::string, std::vector<actor_definition>> heirs_by_principal;
   std::vector<record> records;
-  for (const auto& acl : image().security().find_acls({})) {
-    const auto entry = declared_entry(acl);
-    if (granted.erase(entry) == 0 || !ends(acl))
+  for (const auto& entry : image().declarations().grants_of(actor)) {
+    const auto acl = declared_acl(entry);
+    if (!acl || !has_acl(image(), *acl)) { // it was never created
+      if (is_deleted)
+        records.emplace_back(declaration_record{entry, owner, false});
       continue;
-    const auto is_last = image().declarations().find(entry)->size() == 1 && !is_maintained_by_link(image(), acl);
-    const auto heir = std::ranges::find_if(others, [&](const auto& other) { return depends_on(other, acl, former); });
-    if (is_last && heir != others.end()) // the ACL ends with the last actor that needs it
-      records.emplace_back(declaration_record{entry, actor_owner(heir->name), true});
-    if (is_last && heir == others.end())
-      records.emplace_back(acl_record{acl, false});
-    else
+    }
+    if (!ends(*acl))
+      continue;
+    if (image().declarations().find(entry)->size() > 1 || is_maintained_by_link(image(), *acl)) {
       records.emplace_back(declaration_record{entry, owner, false});
+      continue;
+    }
+    if (!heirs_by_principal.contains(acl->principal))
+      heirs_by_principal[acl->principal] = possible_heirs(image(), actor, former, acl->principal);
+    const auto& heirs = heirs_by_principal.at(acl->principal);
+    const auto heir = std::ranges::find_if(heirs, [&](const auto& other) { return serves_named_topic(*acl, other); });
+    if (heir == heirs.end()) { // the ACL ends with the last actor that needs it
+      records.emplace_back(acl_record{*acl, false});
+      continue;
+    }
+    records.emplace_back(declaration_record{entry, actor_owner(heir->name), true});
+    records.emplace_back(declaration_record{entry, owner, false});
   }
-  if (is_deleted) // the ACLs of the remaining entries were never created
-    for (const auto& entry : granted)
-      records.emplace_back(declaration_record{entry, owner, false});
   add(std::move(records));
 }
 
