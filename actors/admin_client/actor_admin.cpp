@@ -1,9 +1,8 @@
 #include "actors/admin_client/actor_admin.hpp"
 
-#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
-#include "actors/admin_client/retired_letters.hpp"
 #include "actors/admin_client/routing.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/wire/alter_configs.hpp"
@@ -23,11 +22,12 @@ constexpr std::chrono::seconds report_delay_max{1};
 constexpr auto actor_resource = static_cast<std::int8_t>(metadata::resource_kind::actor);
 
 /// Leaves out those that do not exist.
-result<std::map<std::string, metadata::actor_configs>> describe_actor_resources(admin_client& admin,
-                                                                                const std::vector<std::string>& names) {
+result<std::map<std::string, metadata::actor_configs>>
+describe_actor_resources(admin_client& admin, const std::vector<std::string>& names,
+                         const std::optional<std::vector<std::string>>& keys = {}) {
   wire::describe_configs_request request;
   for (auto& name : names)
-    request.resources.push_back({actor_resource, name, std::nullopt});
+    request.resources.push_back({actor_resource, name, keys});
   auto response = admin.call_any<wire::describe_configs_response>(request);
   if (!response)
     return fail(std::move(response));
@@ -128,6 +128,13 @@ result<metadata::actor_definition> find_actor(admin_client& admin, const std::st
   return actors->at(name);
 }
 
+result<std::int64_t> find_incarnation(admin_client& admin, const std::string& name) {
+  const std::string key{metadata::actor_incarnation_key};
+  return describe_actor_resources(admin, {name}, std::vector{key}).map([&](auto&& described) {
+    return strings::to_number<std::int64_t>(described[name][key]).value_or(0);
+  });
+}
+
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name) {
   auto all = admin.share_offsets(name);
   if (!all)
@@ -197,35 +204,7 @@ result<void> alter_actor(admin_client& admin, const std::string& name, const adm
       .and_then([](auto&& verdict) { return verdict.to_result(); });
 }
 
-namespace {
-
-/// A later actor of this name reads the originals of these letters itself, so its replays begin after them. The offsets
-/// of the group NAME-replay do not expire. A deletion needs no permission for this, so a failure is ignored.
-void retire_dead_letters(admin_client& admin, const metadata::actor_definition& actor) {
-  if (actor.is_queue() || actor.dead_letter_topic.empty())
-    return;
-  auto ends =
-      admin.list_offsets(actor.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{});
-  client::offset_map marks;
-  for (const auto& [partition, end] : ends)
-    if (end != offset{0}) {
-      auto& mark = marks[{actor.dead_letter_topic, partition}];
-      mark.next = end;
-      mark.metadata = retired_letters_mark;
-    }
-  if (marks.empty())
-    return;
-  const auto group = retired_letters_group(actor.name);
-  const auto commits = fetch_group_commits(admin, group, false);
-  auto is_mark = [](const auto& commit) { return commit.second.metadata == retired_letters_mark; };
-  // An actor of the group's name may not have committed yet.
-  if (commits && std::ranges::all_of(*commits, is_mark) && !find_actor(admin, group))
-    (void)store_group_commits(admin, group, marks);
-}
-
-} // namespace
-
-result<void> delete_actor(admin_client& admin, const std::string& name) {
+result<void> delete_actor_groups(admin_client& admin, const std::string& name) {
   // A paused actor leaves its group.
   if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}}); !paused)
     return paused;
@@ -235,10 +214,11 @@ result<void> delete_actor(admin_client& admin, const std::string& name) {
   if (actor->is_queue())
     if (auto deleted = delete_group_once_empty(admin, worker::instances_group(name)); !deleted)
       return deleted;
-  if (auto deleted = delete_group_once_empty(admin, name); !deleted)
-    return deleted;
-  retire_dead_letters(admin, *actor);
-  return delete_actor_definition(admin, name);
+  return delete_group_once_empty(admin, name);
+}
+
+result<void> delete_actor(admin_client& admin, const std::string& name) {
+  return delete_actor_groups(admin, name).and_then([&] { return delete_actor_definition(admin, name); });
 }
 
 result<void> delete_actor_definition(admin_client& admin, const std::string& name) {

@@ -15,6 +15,8 @@ result<actors_by_name> list_actors(admin_client& admin);
 result<std::vector<worker::node_report>> list_workers(admin_client& admin);
 
 result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name);
+/// actor_definition::incarnation, which the functions above leave at 0.
+result<std::int64_t> find_incarnation(admin_client& admin, const std::string& name);
 
 /// A queue actor's unfinished records, under worker::no_instance.
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name);
@@ -35,6 +37,8 @@ result<void> control_actor(admin_client& admin, const std::string& name, actor_c
 /// Creates the actor if it does not exist.
 result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes,
                          bool validate_only = false);
+/// Pauses it, and deletes its offsets.
+result<void> delete_actor_groups(admin_client& admin, const std::string& name);
 /// Deletes its consumer group, then its definition, so that an interrupted deletion can be repeated.
 result<void> delete_actor(admin_client& admin, const std::string& name);
 /// Its instances commit and stop. Its offsets and topics stay.

@@ -159,6 +159,7 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
     need_if(is_used && (change == actor_change::reset || owner != name), {op::create, on::topic, written});
     need_if(change == actor_change::rescale && !is_changelog, {op::create, on::topic, written});
     need_if(change == actor_change::rescale, {op::alter, on::topic, written});
+    need_if(is_used && owner != name, {op::alter_configs, on::topic, topic});
   }
   if ((change == actor_change::reset || owner != name)
       && standing_of(admin, target->actor, metadata::topic_role::replay).value_or(topic_standing{}).is_actors()) {

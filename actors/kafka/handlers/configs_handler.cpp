@@ -184,8 +184,9 @@ void describe_actor(const operation_context& context, const std::optional<std::v
   auto actor = actors.find(into.resource_name);
   if (actor == actors.end())
     return;
+  const auto names_keys = keys && !keys->empty();
   for (auto& [key, value] : actor->second)
-    if (is_wanted(keys, key)) {
+    if (is_wanted(keys, key) && (names_keys || key != metadata::actor_incarnation_key)) {
       auto& config = into.configs.emplace_back();
       config.name = key;
       config.value = metadata::masked_value(key, value);

@@ -17,7 +17,8 @@ namespace troupe::operations {
 
 namespace {
 
-/// Pause the old actor, copy, define the new one as paused, delete the old one, resume, delete its replay topic.
+/// Pause the old actor, copy, define the new one as paused, delete the old offsets, give up the old topics, delete the
+/// old actor, resume. Until the old actor is deleted, the command can be repeated, and no other can have its name.
 class actor_rename {
 public:
   actor_rename(admin_client& admin, std::string from, std::string to)
@@ -33,12 +34,19 @@ public:
       return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
     if (auto unmasked = admin_requests::unmask_options(admin_, *actor); !unmasked)
       return fail(std::move(unmasked));
+    auto incarnation = admin_requests::find_incarnation(admin_, from_);
+    if (!incarnation)
+      return fail(std::move(incarnation));
+    actor->incarnation = *incarnation;
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
     auto checked = check_new_name().and_then([&] { return find_copied_roles(*actor); });
-    auto paused = checked.and_then([&] { return check_may_move_replays(is_dry_run); }).and_then([&] {
-      return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
-    });
+    auto paused =
+        checked.and_then([&] { return check_may_move_replays(is_dry_run); })
+            .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })
+            .and_then([&] {
+              return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
+            });
     if (!paused || is_dry_run)
       return paused.map([&] { return was_paused; });
     return admin_requests::while_stopped(admin_, from_, [&] { return copy(*actor); })
@@ -46,12 +54,14 @@ public:
           return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
         })
         .and_then([&] { return copy_grants(admin_, from_, to_); })
-        .and_then([&] { return admin_requests::delete_actor(admin_, from_); })
+        .and_then([&] { return admin_requests::delete_actor_groups(admin_, from_); })
+        .and_then([&] { return retire_old_topics(false); })
+        .and_then([&] { return delete_copied_replays(); })
+        .and_then([&] { return admin_requests::delete_actor_definition(admin_, from_); })
         .and_then([&] {
           return was_paused ? result<void>{}
                             : admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume);
         })
-        .and_then([&] { return delete_copied_replays(); })
         .map([&] { return was_paused; });
   }
 
@@ -118,14 +128,22 @@ private:
     });
   }
 
-  /// A new actor of the old name would handle them too. This comes last, because a repeated rename copies them again.
+  /// They stay for their other readers, but a new actor of the old name must not take them for its own.
+  result<void> retire_old_topics(bool validate_only) {
+    for (const auto role : copied_roles_)
+      if (role != metadata::topic_role::replay)
+        if (auto retired = retire_owned_topic(admin_, from_, role, validate_only); !retired)
+          return retired;
+    return {};
+  }
+
+  /// A new actor of the old name would handle them too. Without the old offsets, a repeated rename copies nothing.
   result<void> delete_copied_replays() {
     if (!copied_roles_.contains(metadata::topic_role::replay))
       return {};
     const auto topic = metadata::owned_topic(from_, metadata::topic_role::replay);
     if (auto deleted = admin_.delete_topic(topic); !deleted && deleted.error() != errc::unknown_topic_or_partition)
-      return fail(deleted.error().code,
-                  "it is now '" + to_ + "', but topic '" + topic + "' is left to delete: " + deleted.error().detail);
+      return fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
     return {};
   }
 
@@ -188,14 +206,8 @@ private:
   /// The dead letters and the replayed copies that are written by now have the former name.
   result<void> note_former_name(const metadata::actor_definition& actor, client::offset_map& commits) {
     auto topics = actor.inputs;
-    if (!actor.dead_letter_topic.empty()) {
+    if (!actor.dead_letter_topic.empty())
       topics.push_back(actor.dead_letter_topic);
-      auto former = former_letter_positions(admin_, from_);
-      if (!former)
-        return fail(std::move(former));
-      std::erase_if(*former, [&](const auto& one) { return one.first.topic != actor.dead_letter_topic; });
-      commits.merge(*former);
-    }
     for (const auto& topic : topics) {
       auto ends =
           application_support::topic_if_any(admin_, topic)

@@ -1,9 +1,9 @@
 #include "actors/operations/actor/actor_replay.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/letter_sender.hpp"
-#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor/replay_topic.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
@@ -11,6 +11,7 @@
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
+#include "runtime/worker/failures/incarnations.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 
 #include <troupe/task.hpp>
@@ -24,7 +25,8 @@ constexpr std::string_view letter_origin_prefix = "troupe.origin.";
 
 bool is_of_letter(const message_header& header) {
   return header.key.starts_with(letter_origin_prefix) || header.key == "troupe.group" || header.key == "troupe.attempts"
-         || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header;
+         || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header
+         || header.key == worker::incarnation_header;
 }
 
 /// For each instance, an input that takes its timers and windows. In a compacted one, they would replace a record.
@@ -72,18 +74,42 @@ struct replay_target {
   std::int64_t now_ms = 0;
   const std::vector<std::string>& timer_inputs; ///< by instance
   const std::string& replay_topic;              ///< as in replay_route
+  const std::set<std::int64_t>& incarnations;
 };
 
+bool is_letter_of(const replay_target& actor, const client::received_record& letter) {
+  std::string_view author;
+  std::optional<std::int64_t> incarnation;
+  // A letter about another actor's letter begins with the headers of that one.
+  for (const auto& header : letter.headers())
+    if (header.key == "troupe.group") {
+      author = header.value.value_or("");
+      incarnation = worker::unrecorded_incarnation;
+    } else if (header.key == worker::incarnation_header) {
+      incarnation = strings::to_number<std::int64_t>(header.value.value_or(""));
+    }
+  const auto has_its_name = author == actor.actor.name || worker::name_hash(author) == actor.position.renamed
+                            || actor.position.was_named(author, letter.offset.value());
+  return has_its_name && incarnation && actor.incarnations.contains(*incarnation);
+}
+
+result<std::set<std::int64_t>> read_incarnations(admin_client& admin, const metadata::actor_definition& actor) {
+  return admin_requests::find_incarnation(admin, actor.name).and_then([&](std::int64_t current) {
+    return fetch_group_commits(admin, actor.name, false).map([&](const client::offset_map& commits) {
+      return worker::incarnations_of(current, actor.inputs, commits);
+    });
+  });
+}
+
 letter_copy copy_for_actor(const replay_target& to, const client::received_record& letter) {
+  if (!is_letter_of(to, letter))
+    return {};
   const auto& actor = to.actor;
   std::map<std::string_view, std::string_view> last;
   auto headers = letter.headers();
   for (const auto& header : headers)
     last[header.key] = header.value.value_or("");
   const auto author = last["troupe.group"];
-  if (author != actor.name && worker::name_hash(author) != to.position.renamed
-      && !to.position.was_named(author, letter.offset.value()))
-    return {};
   // Any producer of the dead-letter topic can write the header, so it must not lead to another topic.
   std::string topic{last["troupe.origin.topic"]};
   const auto is_row = !last.contains("troupe.origin.offset") && (topic.empty() || last.contains(call_header));
@@ -138,11 +164,14 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   if (actor.is_queue() || actor.dead_letter_topic.empty())
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue; use `troupe group replay " + actor.name + "`"
                                                          : "it has no dead_letter_topic");
+  const auto incarnations = read_incarnations(admin, actor);
+  if (!incarnations)
+    return tl::unexpected{incarnations.error()};
   const auto& inputs = route.timer_inputs;
   const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
   auto copy = [&, now_ms = admin_requests::wall_ms_of(admin)](const auto& letter,
                                                               const auto& mark) -> result<letter_copy> {
-    auto made = copy_for_actor({actor, mark, now_ms, timer_inputs, route.replay_topic}, letter);
+    auto made = copy_for_actor({actor, mark, now_ms, timer_inputs, route.replay_topic, *incarnations}, letter);
     if (!inputs && made.skipped_as == &replay_report::timers) // only their letters need the permission for this lookup
       return tl::unexpected{inputs.error()};
     return made;
@@ -151,10 +180,6 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   if (const auto lacking = std::ranges::find(timer_inputs, ""); lacking != timer_inputs.end())
     source.timer_instances = static_cast<std::size_t>(lacking - timer_inputs.begin());
   source.open_replay_topic = [&] { return open_replay_topic(admin, actor); };
-  auto former = former_letter_positions(admin, actor.name);
-  if (!former)
-    return fail(std::move(former));
-  source.first_positions = std::move(*former);
   return send_letters(admin, source, options);
 }
 

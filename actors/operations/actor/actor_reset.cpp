@@ -94,8 +94,10 @@ result<void> check_may_empty_topics(admin_client& admin, const actor_reset& plan
 /// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
 std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms) {
   const auto mark = worker::parse_input_mark(before.metadata);
-  return to_metadata(worker::input_mark{
-      .reset = reset_ms, .failed_asks = mark.failed_asks, .answered = std::max(mark.answered, before.next.value())});
+  return to_metadata(worker::input_mark{.reset = reset_ms,
+                                        .failed_asks = mark.failed_asks,
+                                        .answered = std::max(mark.answered, before.next.value()),
+                                        .incarnations = mark.incarnations});
 }
 
 /// The watermark starts again with the state.

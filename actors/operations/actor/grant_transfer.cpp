@@ -33,7 +33,7 @@ result<std::vector<topology::needed_acl>> needs_after_rename(admin_client& admin
     const auto standing = standing_of(admin, actors[to].definition, role);
     if (!standing)
       return fail(standing.error().code, standing.error().detail);
-    if (standing->is == topic_standing::kind::foreign && !metadata::names_topic(actors[to].definition, topic))
+    if (standing->may_be_foreign() && !metadata::names_topic(actors[to].definition, topic))
       std::erase_if(needs, [&](const topology::needed_acl& need) {
         return need.acl.resource == metadata::acl_resource::topic && need.acl.name == topic;
       });

@@ -232,9 +232,7 @@ result<replay_report> send_letters(admin_client& admin, const letter_source& sou
   replay_run run{admin, source, options};
   for (const auto& [partition, end] : *ends) {
     const client::named_partition letters{source.topic, partition};
-    const auto first = commits->contains(letters) ? source.first_positions.end() : source.first_positions.find(letters);
-    const auto position = first == source.first_positions.end() ? (*commits)[letters].next : first->second.next;
-    const auto from = std::max({position, (*starts)[partition], offset{0}});
+    const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
     const auto until = from + std::min(end.value() - from.value(), source.records_max);
     if (auto done = partition_replay{run, letters, (*commits)[letters], until}.run(from); !done)
       return fail(done.error().code, done.error().detail

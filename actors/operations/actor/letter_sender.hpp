@@ -29,8 +29,6 @@ struct letter_source {
   std::optional<std::size_t> timer_instances{};
   /// Called once, before the first letter is sent through a replay topic.
   std::function<result<void>()> open_replay_topic{};
-  /// Where to begin in a partition in which `position_group` has no position.
-  client::offset_map first_positions{};
 };
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options);

@@ -3,8 +3,8 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
-#include "actors/admin_client/retired_letters.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/topic_references.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -14,26 +14,33 @@ namespace troupe::operations {
 
 namespace {
 
-/// False for a user who may not describe the configs.
-result<bool> has_recorded_owner(admin_client& admin, const std::string& topic) {
+/// Nothing for a user who may not describe the configs.
+result<std::optional<bool>> has_recorded_owner(admin_client& admin, const std::string& topic) {
   const auto configs = admin.describe_configs({.name = topic});
   if (!configs && configs.error() == errc::permission_denied)
-    return false;
+    return std::nullopt;
   return configs.map([](const std::vector<admin_client::config_entry>& all) {
     const auto owner = std::ranges::find(all, metadata::owner_key, &admin_client::config_entry::name);
-    return owner != all.end() && !owner->value.value_or("").empty();
+    return std::optional{owner != all.end() && metadata::is_current_owner(owner->value.value_or(""))};
   });
+}
+
+result<void> store_owner_value(admin_client& admin, const std::string& topic, const std::string& value,
+                               bool validate_only) {
+  const admin_client::config_changes change{{std::string{metadata::owner_key}, value}};
+  return admin.alter_configs({.name = topic}, change, validate_only).and_then(&admin_client::outcome::to_result);
 }
 
 /// Error: invalid_config if the cluster cannot record owners.
 result<void> store_owner(admin_client& admin, const std::string& actor, metadata::topic_role role, bool validate_only) {
-  const admin_client::config_changes change{{std::string{metadata::owner_key}, metadata::owner_value(actor, role)}};
-  return admin.alter_configs({.name = metadata::owned_topic(actor, role)}, change, validate_only)
-      .and_then(&admin_client::outcome::to_result);
+  return store_owner_value(admin, metadata::owned_topic(actor, role), metadata::owner_value(actor, role),
+                           validate_only);
 }
 
-bool writes_topic(const metadata::actor_definition& actor, const std::string& topic) {
-  return actor.dead_letter_topic == topic || std::ranges::count(actor.outputs, topic) > 0;
+tl::unexpected<error> hidden_topic_error(const std::string& operation, const std::string& topic,
+                                         const std::string& why) {
+  return fail(errc::permission_denied,
+              "permission denied: this needs " + operation + " on the topic '" + topic + "', " + why);
 }
 
 /// Empty if the user may not list them, or if the cluster has no such list.
@@ -42,24 +49,30 @@ result<List> or_empty_list(result<List> listed) {
   return listed || admin_requests::is_unavailable(listed.error()) ? std::move(listed) : result<List>{List{}};
 }
 
-/// Another actor whose definition names the topic, or a file that declares it while the actor's own files do not.
-/// Reading a changelog is no claim. Empty if there is none.
-result<std::string> find_claimant(admin_client& admin, const std::string& actor, const worker::role_topic& topic) {
+/// Empty if there is none.
+result<std::string> read_claimant(admin_client& admin, const std::string& actor, const worker::role_topic& topic) {
   auto actors = or_empty_list(admin_requests::list_actors(admin));
   if (!actors)
     return fail(std::move(actors));
-  const auto is_changelog = topic.role == metadata::topic_role::changelog;
-  for (const auto& [name, other] : *actors)
-    if (name != actor && (is_changelog ? writes_topic(other, topic.name) : metadata::names_topic(other, topic.name)))
-      return metadata::actor_owner(name);
   auto declared = or_empty_list(admin_requests::list_declarations(admin));
   if (!declared)
     return fail(std::move(declared));
-  const auto& own_files = (*declared)[metadata::declared_entry("actor", actor)];
-  const auto& files = (*declared)[metadata::declared_entry("topic", topic.name)];
-  if (own_files.empty() || files.empty() || std::ranges::find_first_of(files, own_files) != files.end())
-    return std::string{};
-  return *files.begin();
+  metadata::topic_users users{.files_of_actor = (*declared)[metadata::declared_entry("actor", actor)],
+                              .files_of_topic = (*declared)[metadata::declared_entry("topic", topic.name)]};
+  for (auto& [name, other] : *actors)
+    users.actors.push_back(std::move(other));
+  return metadata::find_claimant(actor, topic.role, users).value_or("");
+}
+
+/// True for a type that neither this program nor a node knows.
+bool may_have_repartitioned(admin_client& admin, const metadata::actor_definition& actor) {
+  // For a cluster::run(), the commits are all that is known, and those in a hidden topic are hidden too.
+  if (actor.type.empty() || actor.is_queue() || actor.inputs.empty())
+    return false;
+  const auto workers = admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{});
+  const auto traits = known_traits(actor, workers);
+  return !traits || traits->repartitions
+         || (traits->is_keyed() && actor.placement != metadata::actor_placement::singleton);
 }
 
 /// Decides without access to NAME-replay: each replay also commits a position in the dead-letter topic.
@@ -88,9 +101,8 @@ result<void> check_may_see_replays(admin_client& admin, const metadata::actor_de
   const auto configs = admin.describe_configs({.name = topic});
   if (!is_hidden && (configs || configs.error() != errc::permission_denied))
     return {};
-  return fail(errc::permission_denied, std::string{"permission denied: this needs "}
-                                           + (is_hidden ? "Describe" : "DescribeConfigs") + " on the topic '" + topic
-                                           + "', which may hold replayed letters of the actor");
+  return hidden_topic_error(is_hidden ? "Describe" : "DescribeConfigs", topic,
+                            "which may hold replayed letters of the actor");
 }
 
 /// Sets `claimant` as in topic_standing.
@@ -100,8 +112,10 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
   if (actor.is_queue() || metadata::names_topic(actor, topic.name))
     return kind::foreign;
   auto is_recorded = has_recorded_owner(admin, topic.name);
-  if (!is_recorded || *is_recorded)
-    return is_recorded.map([](bool) { return kind::owned; });
+  if (!is_recorded)
+    return fail(std::move(is_recorded));
+  if (is_recorded->value_or(false))
+    return kind::owned;
   auto commits = fetch_group_commits(admin, actor.name, false);
   if (!commits)
     return fail(std::move(commits));
@@ -111,7 +125,7 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
   if (!ends)
     return fail(std::move(ends));
   if (std::ranges::all_of(*ends, [](const auto& end) { return end.second == offset{0}; })) {
-    auto other = find_claimant(admin, actor.name, topic);
+    auto other = read_claimant(admin, actor.name, topic);
     if (!other)
       return fail(std::move(other));
     claimant = std::move(*other);
@@ -125,8 +139,14 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
   const auto is_placed = !actor.type.empty();
   if (!is_placed || topic.role == metadata::topic_role::replay)
     return kind::foreign;
-  return application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners)
-      .map([](bool records_owners) { return records_owners ? kind::foreign : kind::unverified; });
+  auto records_owners = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);
+  if (!records_owners)
+    return fail(std::move(records_owners));
+  if (!*records_owners)
+    return kind::unverified;
+  if (!is_recorded->has_value())
+    return hidden_topic_error("DescribeConfigs", topic.name, "to see whether the actor owns it");
+  return kind::foreign;
 }
 
 /// The end of each mark is 0, so an instance accepts the topic as it is.
@@ -169,8 +189,11 @@ result<topic_standing> standing_of(admin_client& admin, const metadata::actor_de
   if (role == metadata::topic_role::replay && (is_hidden || (topic && *topic)))
     if (auto allowed = check_may_see_replays(admin, actor); !allowed)
       return fail(std::move(allowed));
+  if (is_hidden && role == metadata::topic_role::repartition && may_have_repartitioned(admin, actor))
+    return hidden_topic_error("Describe", metadata::owned_topic(actor.name, role),
+                              "which may hold records that the actor has not handled yet");
   if (is_hidden && role != metadata::topic_role::changelog)
-    return topic_standing{}; // the ACLs also hide a missing topic, and most actors have none in these roles
+    return topic_standing{topic_standing::kind::unknown};
   if (!topic || !*topic)
     return topic.map([](const auto&) { return topic_standing{}; });
   std::string claimant;
@@ -192,18 +215,21 @@ result<void> check_no_other_writer(admin_client& admin, const std::string& actor
     return fail(std::move(actors));
   const auto topic = metadata::owned_topic(actor, role);
   for (const auto& [name, other] : *actors)
-    if (name != actor && writes_topic(other, topic))
+    if (name != actor && metadata::writes_topic(other, topic))
       return fail(errc::in_use, "actor '" + name + "' writes to topic '" + topic
                                     + "', which would be deleted: change or delete that actor first");
   return {};
 }
 
-result<client::offset_map> former_letter_positions(admin_client& admin, const std::string& actor) {
-  auto commits = or_empty_list(fetch_group_commits(admin, admin_requests::retired_letters_group(actor), false));
-  if (commits)
-    std::erase_if(*commits,
-                  [](const auto& one) { return one.second.metadata != admin_requests::retired_letters_mark; });
-  return commits;
+result<void> retire_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
+                                bool validate_only) {
+  const auto topic = metadata::owned_topic(actor, role);
+  const auto stored = store_owner_value(admin, topic, metadata::retired_owner_value(actor, role), validate_only);
+  if (stored || stored.error() == errc::invalid_config)
+    return {};
+  if (stored.error() == errc::permission_denied || stored.error() == errc::topic_authorization_failed)
+    return hidden_topic_error("AlterConfigs", topic, "to record that the actor no longer uses it");
+  return fail(stored.error().code, "cannot change the owner of topic '" + topic + "': " + stored.error().detail);
 }
 
 result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
@@ -231,7 +257,7 @@ result<void> ensure_owned_topic(admin_client& admin, const std::string& actor, m
   if (standing->is == topic_standing::kind::foreign)
     return tl::unexpected<error>(foreign_topic_error(*standing, actor, role));
   result<void> done;
-  if (standing->is == topic_standing::kind::missing)
+  if (!standing->topic)
     done = create_owned_topic(admin, actor, role, std::move(settings));
   if (!done && done.error() != errc::topic_already_exists)
     return fail(done.error().code, "cannot create topic '" + name + "': " + done.error().detail);
@@ -254,12 +280,13 @@ result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::strin
   auto is_recorded = found.and_then([&](const auto&) { return has_recorded_owner(admin, topic); });
   if (!is_recorded)
     return fail(std::move(is_recorded));
-  auto claimant = *is_recorded ? result<std::string>{} : find_claimant(admin, actor, {*role, topic, found->id});
+  const auto is_owned = is_recorded->value_or(false); // a user who may not see the owner may still record it
+  auto claimant = is_owned ? result<std::string>{} : read_claimant(admin, actor, {*role, topic, found->id});
   if (!claimant)
     return fail(std::move(claimant));
   if (!claimant->empty())
     return fail(errc::in_use, "topic '" + topic + "' is used by " + *claimant + ": change or delete that first");
-  topic_adoption plan{actor, *role, std::move(*found), *is_recorded};
+  topic_adoption plan{actor, *role, std::move(*found), is_owned};
   auto allowed = plan.is_owned ? result<void>{} : store_owner(admin, actor, *role, true);
   if (!allowed && allowed.error() == errc::invalid_config)
     allowed = check_commits_for_adoption(admin, plan);

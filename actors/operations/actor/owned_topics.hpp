@@ -14,6 +14,7 @@ struct topic_standing {
     unwritten,  ///< it has no owner, has never had a record, and no other actor or file claims it
     unverified, ///< it has records and no owner, but the actor may use it until the upgrade is finalized
     foreign,
+    unknown, ///< the ACLs hide whether it exists, but the actor cannot have records in it
   };
 
   kind is = kind::missing;
@@ -22,10 +23,11 @@ struct topic_standing {
 
   /// Only then may a command empty or delete it.
   bool is_actors() const { return is == kind::owned; }
+  bool may_be_foreign() const { return is == kind::foreign || is == kind::unknown; }
 };
 
 /// A topic that the definition names is foreign. For a cluster::run(), `actor` has no type. Error:
-/// permission_denied if the ACLs hide whether the topic is the actor's.
+/// permission_denied if the ACLs hide whether the topic is the actor's, and it may have records of the actor.
 result<topic_standing> standing_of(admin_client& admin, const metadata::actor_definition& actor,
                                    metadata::topic_role role);
 
@@ -35,9 +37,9 @@ error foreign_topic_error(const topic_standing& standing, const std::string& act
 /// For a command that is about to delete the actor's topic of this role. Error: in_use.
 result<void> check_no_other_writer(admin_client& admin, const std::string& actor, metadata::topic_role role);
 
-/// The ends of the dead-letter topic when an earlier actor of this name was deleted or renamed. A position that the
-/// actor has stored itself comes first. Empty for a user who may not read them.
-result<client::offset_map> former_letter_positions(admin_client& admin, const std::string& actor);
+/// Records that the actor has left its topic of this role behind. Does nothing if the cluster cannot record owners.
+result<void> retire_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
+                                bool validate_only);
 
 /// Creates the topic of this role with `settings`, whose name and owner are replaced. A cluster that cannot record
 /// owners gets it without one.

@@ -148,6 +148,7 @@ std::set<std::string> topics_of_actor(const metadata::actor_definition& actor) {
 bool has_same_definition(metadata::actor_definition one, const metadata::actor_definition& other) {
   one.paused = other.paused;
   one.restart_epoch = other.restart_epoch;
+  one.incarnation = other.incarnation;
   return one == other;
 }
 

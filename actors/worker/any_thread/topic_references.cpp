@@ -1,5 +1,7 @@
 #include "actors/worker/any_thread/topic_references.hpp"
 
+#include "actors/worker/any_thread/placed_settings.hpp"
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -47,6 +49,15 @@ bool has_forwarding_offset(const client::offset_map& commits, const role_topic& 
   return topic.role == metadata::topic_role::repartition && std::ranges::any_of(commits, [&](const auto& commit) {
            return commit.first.topic == topic.name && !disowns_repartition_topic(commit.second);
          });
+}
+
+void adopt_promoted_changelog(const placed_settings& actor, const topic_id& changelog, partition_id partition,
+                              client::offset_map& commits) {
+  const auto catalog = actor.actors ? actor.actors->topics() : nullptr;
+  const auto* topic = catalog ? catalog->image->find_topic(changelog) : nullptr;
+  const auto* copy = topic != nullptr ? topic->find_partition(partition) : nullptr;
+  if (copy != nullptr && copy->mirror->promoted_at != no_offset)
+    adopt_copied_changelog(commits, topic->mirror->source_topic, {changelog, copy->mirror->promoted_at});
 }
 
 } // namespace troupe::worker

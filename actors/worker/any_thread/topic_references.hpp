@@ -12,6 +12,8 @@ class metadata_image;
 
 namespace troupe::worker {
 
+struct placed_settings;
+
 struct role_topic {
   metadata::topic_role role;
   std::string name;
@@ -30,5 +32,10 @@ bool commits_refer_to(const client::offset_map& commits, const role_topic& topic
 /// Whether the actor has an offset in its repartition topic. For a type that repartitions this is enough, because the
 /// commits of one without state may have no metadata.
 bool has_forwarding_offset(const client::offset_map& commits, const role_topic& topic);
+
+/// If the changelog is a promoted mirror, the commits that the link has copied name the source's topic. Makes them name
+/// this one, as adopt_copied_changelog() allows. A job has no metadata of links.
+void adopt_promoted_changelog(const placed_settings& actor, const topic_id& changelog, partition_id partition,
+                              client::offset_map& commits);
 
 } // namespace troupe::worker

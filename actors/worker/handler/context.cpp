@@ -6,6 +6,7 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/failures/incarnations.hpp"
 
 #include <troupe/application.hpp>
 
@@ -298,6 +299,9 @@ void context::dead_letter(const outgoing_message& record, std::string_view error
                                                {"troupe.origin.timestamp", timestamp},
                                                {"troupe.group", actor.name},
                                                {"troupe.error", error}});
+  const auto incarnation = std::to_string(actor.incarnation);
+  if (actor.incarnation != worker::unrecorded_incarnation)
+    letter.headers.push_back({worker::incarnation_header, incarnation});
   state_->outputs.add_own_letter(actor.dead_letter_topic, worker::to_record(letter));
 }
 

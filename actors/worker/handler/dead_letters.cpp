@@ -4,6 +4,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/requests.hpp"
+#include "runtime/worker/failures/incarnations.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
@@ -45,6 +46,8 @@ bool send_letter(call_state& state, dead_letter letter, const failed_record& fai
   letter.origin.insert(letter.origin.end(), {{"troupe.group", definition.name},
                                              {"troupe.attempts", std::to_string(failure.attempts)},
                                              {"troupe.error", failure.error}});
+  if (definition.incarnation != unrecorded_incarnation)
+    letter.origin.emplace_back(incarnation_header, std::to_string(definition.incarnation));
   letter.record.timestamp = no_timestamp.value();
   for (const auto& [name, value] : letter.origin)
     letter.record.headers.push_back({name, value});

@@ -3,6 +3,7 @@
 #include "actors/client/producer_actor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
+#include "actors/worker/any_thread/topic_references.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
 #include "actors/worker/instance/instance_reads.hpp"
 #include "actors/worker/instance/instance_setup.hpp"
@@ -161,7 +162,8 @@ private:
 
   void on_commit_fetched(client::offset_map found) {
     has_commit_ = !found.empty();
-    offsets_.load(std::move(found), settings_.partitions);
+    adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found);
+    offsets_.load(std::move(found), settings_.partitions, actor_.definition.incarnation);
     auto commit = offsets_.positions();
     for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
       intake_->partition(input).resume(commit.at(input));

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view skip_word = "skip";
 constexpr std::string_view call_word = "call";
+constexpr std::string_view incarnation_word = "of";
 constexpr std::string_view cut_word = "cut";
 constexpr std::int64_t mark_count_max = 1'000'000;
 
@@ -90,6 +91,8 @@ void read_mark_word(std::string_view word, input_mark& into, window_words& windo
   auto name = word.substr(0, equals);
   if (name == skip_word && into.skip.size() < skips_max)
     into.skip.insert(number);
+  if (name == incarnation_word && into.incarnations.size() < incarnations_max)
+    into.incarnations.insert(number);
   if (name == call_word && into.calls.size() < crashed_calls_max)
     into.calls[number / mark_count_max] = number % mark_count_max;
   if (name.starts_with(cut_word))
@@ -165,6 +168,8 @@ std::string to_metadata(const input_mark& mark) {
   });
   for (auto record_offset : mark.skip)
     add(skip_word, record_offset);
+  for (const auto incarnation : mark.incarnations)
+    add(incarnation_word, incarnation);
   for (const auto& [hash, crashes] : mark.calls)
     add(call_word, hash * mark_count_max + crashes);
   for (const auto& [stage, cut] : mark.cuts)
@@ -197,6 +202,16 @@ bool has_lost_changelog(const topic_id& changelog, const client::offset_map& com
     has_other_state |= mark && mark->end > offset{0};
   }
   return has_other_state;
+}
+
+void adopt_copied_changelog(client::offset_map& commit, const topic_id& source, const changelog_mark& copy_end) {
+  // The marker of the last transaction follows the marked end. Without transactions, records may repeat anyway.
+  const auto surplus = copy_end.end.value() - marked_changelog_end(source, commit).value();
+  if (surplus != 0 && surplus != 1)
+    return;
+  for (auto& [input, position] : commit)
+    if (const auto mark = read_changelog_mark(position.metadata); mark && mark->topic == source)
+      position.metadata = with_changelog(position.metadata, {copy_end.topic, mark->end});
 }
 
 } // namespace troupe::worker

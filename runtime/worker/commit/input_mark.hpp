@@ -17,6 +17,7 @@ namespace troupe::worker {
 constexpr std::size_t skips_max = 100;
 constexpr std::size_t failed_ask_runs_max = 100;
 constexpr std::size_t crashed_calls_max = 20;
+constexpr std::size_t incarnations_max = 8;
 
 /// Where the changelog ended at a commit. A restore must get that far: a new partition leader may report an older end
 /// for a moment, and a changelog that lost records must not go unnoticed.
@@ -62,6 +63,8 @@ struct input_mark {
   std::int64_t answered = 0; ///< the asks below this offset were answered before a reset
   /// The name_hash() of each former name, and where the partition ended at that rename, as in "was7731=500".
   std::map<std::int64_t, std::int64_t> former_names{};
+  /// Of the definitions that have committed this offset; see incarnations.hpp. One word each. A reset keeps them.
+  std::set<std::int64_t> incarnations{};
 
   /// For each lane that is handled beyond the committed offset, where it continues, as in "in3=500"; see
   /// input_lanes.hpp.
@@ -93,5 +96,8 @@ std::string with_changelog(std::string_view metadata, const changelog_mark& chan
 offset marked_changelog_end(const topic_id& changelog, const client::offset_map& commit);
 /// Whether the commit has its state in a changelog that was deleted since.
 bool has_lost_changelog(const topic_id& changelog, const client::offset_map& commit);
+/// For a changelog that is a link's copy of the topic `source`. The marks of that topic become its own if the copy,
+/// which was promoted at `copy_end`, ends where the commit says. Otherwise state and offsets are of different moments.
+void adopt_copied_changelog(client::offset_map& commit, const topic_id& source, const changelog_mark& copy_end);
 
 } // namespace troupe::worker

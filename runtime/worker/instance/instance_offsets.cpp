@@ -4,11 +4,13 @@
 
 namespace troupe::worker {
 
-void instance_offsets::load(client::offset_map committed, const client::partition_set& partitions) {
+void instance_offsets::load(client::offset_map committed, const client::partition_set& partitions,
+                            std::int64_t incarnation) {
   positions_ = std::move(committed);
   for (const auto& input : partitions) {
     const auto [position, is_new] = positions_.try_emplace(input, client::group_offset{offset{0}});
     marks_[input] = is_new ? input_mark{.unread = true} : parse_input_mark(position->second.metadata);
+    add_incarnation(marks_[input], incarnation);
   }
 }
 
@@ -59,6 +61,7 @@ input_mark instance_offsets::mark(const client::named_partition& input, const cr
   mark.lanes = own.lanes;
   mark.time = own.time;
   mark.failed_asks = own.failed_asks;
+  mark.incarnations = own.incarnations;
   mark.answered = own.answered > next.value() ? own.answered : 0;
   return mark;
 }

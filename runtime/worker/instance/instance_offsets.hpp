@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/worker/failures/crash_tracker.hpp"
+#include "runtime/worker/failures/incarnations.hpp"
 #include "runtime/worker/instance/handler_step.hpp"
 #include "runtime/worker/time/time_mark.hpp"
 
@@ -13,8 +14,9 @@ class instance_offsets {
 public:
   explicit instance_offsets(std::string repartition_topic) : repartition_topic_(std::move(repartition_topic)) {}
 
-  /// A partition without a commit gets a placeholder.
-  void load(client::offset_map committed, const client::partition_set& partitions);
+  /// A partition without a commit gets a placeholder. `incarnation` is that of the actor's definition.
+  void load(client::offset_map committed, const client::partition_set& partitions,
+            std::int64_t incarnation = unrecorded_incarnation);
   const client::offset_map& positions() const noexcept { return positions_; }
   /// Whether its offset is a placeholder.
   bool is_unread(const client::named_partition& input) const { return marks_.at(input).unread; }
