@@ -244,14 +244,52 @@ config::mistakes note_unrecorded_grants(const planning& plan, const cluster_snap
   return notes;
 }
 
-config::mistakes note_foreign_topics(const planning& plan, actor_grants& grants) {
+/// Whether an earlier `apply` has decided that the topic is the actor's.
+bool has_grant_on(const planning& plan, const acl_set& existing, const actor_grants& grants, const std::string& actor,
+                  const std::string& topic) {
+  return std::ranges::any_of(existing, [&](const security::acl_binding& acl) {
+    if (acl.resource != security::acl_resource::topic || acl.name != topic)
+      return false;
+    return grants.contains(acl)
+           || plan.ownership.owners_of(metadata::declared_entry(acl)).contains(metadata::actor_owner(actor));
+  });
+}
+
+/// Nothing if the grant on the actor's topic of this role may be made.
+result<std::optional<withheld_grant>> judge_grant(const planning& plan, const acl_set& existing,
+                                                  const actor_grants& grants, const metadata::actor_definition& actor,
+                                                  metadata::topic_role role) {
+  using kind = operations::topic_standing::kind;
+  const auto topic = metadata::owned_topic(actor.name, role);
+  const auto standing = operations::standing_of(plan.admin, actor, role);
+  if (!standing && standing.error() != errc::permission_denied)
+    return fail(standing.error().code, standing.error().detail);
+  if (standing && standing->is == kind::foreign)
+    return withheld_grant{actor.name, topic};
+  if ((standing && standing->is != kind::unknown) || has_grant_on(plan, existing, grants, actor.name, topic))
+    return std::nullopt;
+  if (standing || role == metadata::topic_role::replay)
+    return withheld_grant{actor.name, topic, true};
+  return fail(errc::permission_denied, "grant_acls cannot check whether topic '" + topic + "' is free for actor '"
+                                           + actor.name + "': that needs Describe and DescribeConfigs on the topic, "
+                                           + "and Describe on the group '" + actor.name + "'");
+}
+
+config::mistakes note_foreign_topics(const planning& plan, const acl_set& existing, actor_grants& grants) {
   config::mistakes notes;
-  if (const auto withheld = withhold_foreign_topics(plan, grants))
-    for (const auto& [topic, actor] : *withheld)
+  for (const auto& [actor, topic, is_hidden] :
+       withhold_foreign_topics(plan, existing, grants).value_or(std::vector<withheld_grant>{})) {
+    const auto left_out = "grant_acls leaves out the topic '" + topic + "', ";
+    if (is_hidden)
+      notes.push_back({{},
+                       left_out + "because you may not see whether it is free for actor '" + actor + "'",
+                       "apply the file as a user with Describe and DescribeConfigs on that topic"});
+    else
       notes.push_back(
           {{},
-           "grant_acls leaves out the topic '" + topic + "', which actor '" + actor + "' does not own",
+           left_out + "which actor '" + actor + "' does not own",
            "give the actor another name, or run `troupe actor adopt " + actor + " " + topic + "` and apply again"});
+  }
   return notes;
 }
 
@@ -262,7 +300,7 @@ config::mistakes notes_for(const config::topology& file, const topology::desired
   const file_needs needs{file, desired.actors, remaining.actors};
   auto grants = needs.grants();
   const expected_permissions permissions{file, grants, remaining.acls};
-  auto notes = plan != nullptr ? note_foreign_topics(*plan, grants) : config::mistakes{};
+  auto notes = plan != nullptr ? note_foreign_topics(*plan, cluster.acls, grants) : config::mistakes{};
   config::append(notes, note_closed_topics(file, grants, cluster));
   for (const auto& entry : file.actors)
     for (const auto& need : needs.of(entry)) {
@@ -329,16 +367,6 @@ std::set<std::string> principals_of(const config::topology& file, const metadata
   return of_hosts.empty() ? std::set{file.nodes.front().native_principal} : of_hosts;
 }
 
-bool serves_named_topic(const security::acl_binding& acl, const metadata::actor_definition& actor) {
-  if (acl.resource != security::acl_resource::topic)
-    return false;
-  auto is_in = [&](const auto& topics) { return std::ranges::count(topics, acl.name) > 0; };
-  if (acl.operation == security::acl_operation::read)
-    return is_in(actor.inputs) || is_in(actor.tables);
-  return acl.operation == security::acl_operation::write
-         && (is_in(actor.outputs) || actor.dead_letter_topic == acl.name);
-}
-
 bool may_have_changelog(const metadata::actor_definition& actor) {
   return usage_of_stored(actor, all_builtin_types()).has_changelog;
 }
@@ -371,25 +399,26 @@ actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_
   return grants;
 }
 
-result<std::map<std::string, std::string>> withhold_foreign_topics(const planning& plan, actor_grants& grants) {
-  std::map<std::string, std::string> withheld;
+result<std::vector<withheld_grant>> withhold_foreign_topics(const planning& plan, const acl_set& existing,
+                                                            actor_grants& grants) {
+  std::vector<withheld_grant> withheld;
   for (const auto& entry : plan.file.actors)
     for (const auto role : metadata::topic_roles) {
       const auto& actor = entry.definition;
       const auto topic = metadata::owned_topic(actor.name, role);
       auto serves_role = [&](const actor_grants::value_type& grant) {
         return grant.first.resource == security::acl_resource::topic && grant.first.name == topic
-               && grant.second.contains(actor.name) && !serves_named_topic(grant.first, actor);
+               && grant.second.contains(actor.name) && !metadata::serves_named_topic(grant.first, actor);
       };
       if (std::ranges::none_of(grants, serves_role))
         continue;
-      const auto standing = operations::standing_of(plan.admin, actor, role);
-      if (!standing && standing.error() != errc::permission_denied)
-        return fail(standing.error().code, standing.error().detail);
-      if (!standing || standing->is != operations::topic_standing::kind::foreign)
+      auto verdict = judge_grant(plan, existing, grants, actor, role);
+      if (!verdict)
+        return fail(std::move(verdict));
+      if (!*verdict)
         continue;
       if (!metadata::names_topic(actor, topic))
-        withheld[topic] = actor.name;
+        withheld.push_back(**verdict);
       for (auto& grant : grants)
         if (serves_role(grant))
           grant.second.erase(actor.name);

@@ -167,7 +167,7 @@ result<std::vector<step>> plan_acls(const planning& plan) {
     return fail(std::move(listed));
   const std::set existing(listed->begin(), listed->end());
   auto grants = granted_acls(plan, *stored);
-  if (auto withheld = withhold_foreign_topics(plan, grants); !withheld)
+  if (auto withheld = withhold_foreign_topics(plan, existing, grants); !withheld)
     return fail(std::move(withheld));
   owners.add_grants(grants, existing);
   auto wanted = file.acls;
