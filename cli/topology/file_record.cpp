@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "cli/topology/checkout.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 
@@ -32,7 +33,8 @@ std::set<std::string> entries_declared_by(const config::topology& file) {
 }
 
 topology::file_identity identity_of(const config::topology& file) {
-  topology::file_identity identity{.name = file.name, .path = file.path};
+  topology::file_identity identity{
+      .name = file.name, .path = file.path, .repository_path = repository_path_of(file.path)};
   // The file with the controllers is copied to every machine, into any folder.
   if (identity.name.empty() && file.declares_all_nodes)
     identity.name = std::filesystem::path{file.path}.filename().string();
@@ -52,7 +54,8 @@ std::set<std::string> recorded_file_names(const metadata::owners_by_entry& recor
 result<std::string> find_recorded_file(const metadata::owners_by_entry& recorded, const std::string& given) {
   const auto names = recorded_file_names(recorded);
   std::error_code ignored;
-  for (const auto& name : {given, std::filesystem::absolute(given, ignored).lexically_normal().string()})
+  const auto path = std::filesystem::absolute(given, ignored).lexically_normal().string();
+  for (const auto& name : {given, repository_path_of(path), path})
     if (names.contains(name))
       return name;
   return fail(errc::invalid_request, "--renamed-from: the cluster has no record of the file '" + given + "'; it knows "
@@ -164,13 +167,31 @@ result<void> claim_abandoned_topics(admin_client& admin, const config::topology&
       if (!configs)
         return fail(configs.error().code, configs.error().detail);
       auto names_actor = [&](const admin_client::config_entry& one) {
-        return one.name == metadata::owner_key && one.value == metadata::owner_value(actor, role);
+        return one.name == metadata::owner_key && metadata::is_owner_of(one.value.value_or(""), topic);
       };
       const auto entry = metadata::declared_entry("topic", topic);
       if (std::ranges::any_of(*configs, names_actor) && !ownership.has_other_file(entry))
         ownership.add(entry, ownership.owner());
     }
   return {};
+}
+
+void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps) {
+  for (auto& [what, run, check] : steps) {
+    // A new version of a schema replaces nothing.
+    if (what.action != topology::change_action::update || what.kind == "schema")
+      continue;
+    std::vector names{what.deletion_name.empty() ? what.name : what.deletion_name};
+    if (what.kind == "actor" && plan.desired.former_names.contains(what.name))
+      names.push_back(plan.desired.former_names.at(what.name));
+    std::set<std::string> others;
+    for (const auto& name : names)
+      for (auto& other : plan.ownership.other_files(metadata::declared_entry(what.kind, name)))
+        others.insert(std::move(other));
+    if (!others.empty())
+      what.discard("overwrites the " + what.kind + " that " + strings::join(others, ", ")
+                   + " declares; if this file has moved from there, add --renamed-from " + *others.begin());
+  }
 }
 
 void complete_ownership(admin_client& admin, topology::file_ownership ownership, const reconcile_options& options,
@@ -183,9 +204,8 @@ void complete_ownership(admin_client& admin, topology::file_ownership ownership,
   }
   std::map<std::string, std::size_t> kept_by_file;
   for (const auto& entry : ownership.release_shared())
-    for (const auto& other : ownership.owners_of(entry))
-      if (other.starts_with(metadata::file_owner_prefix))
-        ++kept_by_file[other.substr(metadata::file_owner_prefix.size())];
+    for (const auto& other : ownership.other_files(entry))
+      ++kept_by_file[other];
   for (const auto& [name, count] : kept_by_file)
     made.warnings.push_back({{},
                              name + " also declares " + std::to_string(count)

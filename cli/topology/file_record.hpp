@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/topology/reconcile.hpp"
+#include "cli/topology/resource_planner.hpp"
 
 namespace troupe::command {
 
@@ -14,6 +15,9 @@ result<topology::file_ownership> read_ownership(admin_client& admin, const confi
 /// pruned even after that actor is gone.
 result<void> claim_abandoned_topics(admin_client& admin, const config::topology& file,
                                     const topology::cluster_state& actual, topology::file_ownership& ownership);
+
+/// Makes each step that changes a resource which another file declares need a confirmation.
+void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps);
 
 /// Once all steps are planned: adds the notes on the file's entries, and sets `made.record_owners`.
 void complete_ownership(admin_client& admin, topology::file_ownership ownership, const reconcile_options& options,

@@ -20,8 +20,6 @@
 #include "runtime/wire/unregister_broker.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 
-#include <filesystem>
-
 namespace troupe::command {
 
 namespace {
@@ -261,37 +259,6 @@ result<void> add_security_and_link_steps(const planning& plan, topology::cluster
   return plan_links(plan, actual, into);
 }
 
-/// The names of the files that have declared an entry, or nothing if this file is among them. A file with the same base
-/// name counts as this one, because it may be a copy in another folder.
-std::vector<std::string> other_declarers(const planning& plan, const std::string& entry) {
-  const auto& ownership = plan.ownership;
-  const auto added = ownership.additions();
-  if (ownership.removals().contains(entry)) // from a former name of this file
-    return {};
-  const auto base_name = std::filesystem::path{plan.file.path}.filename();
-  std::vector<std::string> names;
-  for (const auto& owner : ownership.owners_of(entry)) {
-    if (owner == ownership.owner() && added.contains(entry))
-      continue;
-    auto name = owner.substr(metadata::file_owner_prefix.size());
-    if (owner == ownership.owner() || std::filesystem::path{name}.filename() == base_name)
-      return {};
-    names.push_back(std::move(name));
-  }
-  return names;
-}
-
-void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps) {
-  for (auto& [what, run, check] : steps) {
-    if (what.action != topology::change_action::update || (what.kind != "actor" && what.kind != "user"))
-      continue;
-    const auto others = other_declarers(plan, metadata::declared_entry(what.kind, what.name));
-    if (others.empty())
-      continue;
-    what.discard("overwrites the " + what.kind + " that " + strings::join(others, ", ") + " declares");
-  }
-}
-
 /// Whether the actor has a changelog with records before it is created. It is false if the caller may not look.
 result<bool> inherits_state(admin_client& admin, const metadata::actor_definition& actor) {
   const auto standing = operations::standing_of(admin, actor, metadata::topic_role::changelog);
@@ -376,8 +343,12 @@ result<std::map<std::string, std::string>> find_stale_renames(const planning& pl
         return fail(std::move(continues));
       if (!*continues)
         causes[name] = "an actor of the new name exists already";
-    } else if (const auto others = other_declarers(plan, metadata::declared_entry("actor", former->first));
-               !others.empty() && scope == topology::plan_scope::everything) { // a starting node renames nothing
+      continue;
+    }
+    const auto declared = metadata::declared_entry("actor", former->first);
+    const auto others = plan.ownership.other_files(declared);
+    const auto is_foreign = !others.empty() && !plan.ownership.owners_of(declared).contains(plan.ownership.owner());
+    if (is_foreign && scope == topology::plan_scope::everything) { // a starting node renames nothing
       causes[name] = "only " + strings::join(others, ", ") + " declares actor '" + former->first
                      + "'; if that is a former name of this file, add --renamed-from " + others.front();
     }
@@ -462,8 +433,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (options.scope != topology::plan_scope::placement)
     std::ranges::move(plan_renewed_grants(plan, actual->actors), std::back_inserter(made.steps));
   return add_schema_steps(plan, options, made).map([&] {
-    if (options.scope == topology::plan_scope::everything)
-      mark_changes_of_other_files(plan, made.steps);
+    mark_changes_of_other_files(plan, made.steps);
     defer_acl_removals(made.steps, file, actual->actors);
     complete_ownership(admin, std::move(*ownership), options, made);
     return std::move(made);

@@ -25,11 +25,18 @@ bool has_base_name_of(const std::string& absolute_path, const std::string& owner
 
 } // namespace
 
+const std::string& file_identity::recorded_name() const {
+  if (!name.empty())
+    return name;
+  return repository_path.empty() ? path : repository_path;
+}
+
 file_ownership::file_ownership(metadata::owners_by_entry recorded, const file_identity& file,
                                std::set<std::string> declared)
     : is_recorded_(true), declared_(std::move(declared)), recorded_(std::move(recorded)), planned_(recorded_) {
-  if (const auto& name = file.name.empty() ? file.path : file.name; !name.empty())
-    owner_ = metadata::file_owner(name);
+  if (!file.recorded_name().empty())
+    owner_ = metadata::file_owner(file.recorded_name());
+  own_paths_ = {metadata::file_owner(file.path), metadata::file_owner(file.repository_path)};
   is_new_ = entries_of(owner_).empty();
 }
 
@@ -38,11 +45,10 @@ file_ownership file_ownership::for_apply(metadata::owners_by_entry recorded, con
   file_ownership made{std::move(recorded), file, std::move(declared)};
   if (made.owner_.empty())
     return made;
-  made.take_over(file.former_name);
+  for (const auto& name : {file.former_name, file.path, file.repository_path})
+    made.take_over(name);
   if (file.name.empty())
     made.find_namesakes(file.path);
-  else
-    made.take_over(file.path);
   for (const auto& entry : made.declared_)
     made.add(entry, made.owner_);
   return made;
@@ -51,9 +57,8 @@ file_ownership file_ownership::for_apply(metadata::owners_by_entry recorded, con
 file_ownership file_ownership::for_startup(metadata::owners_by_entry recorded, const file_identity& file,
                                            std::set<std::string> declared) {
   file_ownership made{std::move(recorded), file, std::move(declared)};
-  auto is_namesake = [&](const std::string& other) { return file.name.empty() && has_base_name_of(file.path, other); };
   for (const auto& entry : made.declared_)
-    if (!made.owner_.empty() && std::ranges::none_of(made.owners_of(entry), is_namesake))
+    if (!made.owner_.empty())
       made.add(entry, made.owner_);
   return made;
 }
@@ -90,10 +95,12 @@ const metadata::owner_set& file_ownership::owners_of(const std::string& entry) c
   return found == planned_.end() ? none : found->second;
 }
 
-bool file_ownership::has_other_file(const std::string& entry) const {
-  return std::ranges::any_of(owners_of(entry), [this](const std::string& other) {
-    return other != owner_ && other.starts_with(metadata::file_owner_prefix);
-  });
+std::vector<std::string> file_ownership::other_files(const std::string& entry) const {
+  std::vector<std::string> names;
+  for (const auto& other : owners_of(entry))
+    if (other != owner_ && !own_paths_.contains(other) && other.starts_with(metadata::file_owner_prefix))
+      names.push_back(other.substr(metadata::file_owner_prefix.size()));
+  return names;
 }
 
 std::set<std::string> file_ownership::entries_of(const std::string& owner) const {

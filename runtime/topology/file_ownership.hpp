@@ -9,9 +9,13 @@
 namespace troupe::topology {
 
 struct file_identity {
-  std::string name = {};        ///< if set, the file is the same wherever it is
-  std::string path = {};        ///< absolute; it identifies a file without a name. Empty for a pipe
-  std::string former_name = {}; ///< a name or path that the user says the file has had
+  std::string name = {};            ///< if set, the file is the same wherever it is
+  std::string path = {};            ///< absolute; empty for a pipe
+  std::string former_name = {};     ///< a name or path that the user says the file has had
+  std::string repository_path = {}; ///< see repository_path.hpp; empty outside a checkout
+
+  /// Under which the cluster records the file: its name, its path in its repository, or else its absolute path.
+  const std::string& recorded_name() const;
 };
 
 class file_ownership {
@@ -20,11 +24,10 @@ public:
   file_ownership() = default;
 
   /// The file becomes an owner of every entry in `declared`. It takes over the entries that are recorded for its former
-  /// name or for its own path, and no others.
+  /// name or for its own paths, and no others.
   static file_ownership for_apply(metadata::owners_by_entry recorded, const file_identity& file,
                                   std::set<std::string> declared);
-  /// A starting node may have an outdated copy of a file. So it takes over nothing, and leaves an entry to a
-  /// file of the same base name that has it.
+  /// A starting node may have an outdated copy of a file, so it takes over nothing.
   static file_ownership for_startup(metadata::owners_by_entry recorded, const file_identity& file,
                                     std::set<std::string> declared);
 
@@ -43,7 +46,9 @@ public:
   /// With the changes so far.
   const metadata::owner_set& owners_of(const std::string& entry) const;
   bool was_recorded(const std::string& entry) const { return recorded_.contains(entry); }
-  bool has_other_file(const std::string& entry) const;
+  /// The names of the other files that declare the entry. This file changes it only after a confirmation.
+  std::vector<std::string> other_files(const std::string& entry) const;
+  bool has_other_file(const std::string& entry) const { return !other_files(entry).empty(); }
   /// The entries that have this owner, with the changes so far.
   std::set<std::string> entries_of(const std::string& owner) const;
   /// Whether the file has declared the entry before, and no longer does.
@@ -75,6 +80,7 @@ private:
   bool is_recorded_ = false;
   bool is_new_ = true;
   std::string owner_;
+  metadata::owner_set own_paths_; ///< as owners; they mean this file, whatever it is recorded under
   std::set<std::string> declared_;
   metadata::owners_by_entry recorded_; ///< as the cluster has it
   metadata::owners_by_entry planned_;  ///< as it is to be
