@@ -16,6 +16,7 @@ struct actor_wait_arguments {
   bool is_json = false;
   std::vector<std::string> names;
   std::int64_t give_up_ms = 600'000;
+  std::function<bool()> gives_up_at_timeout; ///< once the command line is parsed
 };
 
 /// Names the problems that the wait goes on through, because they may end without an operator.
@@ -49,7 +50,8 @@ private:
 
 int wait_for_actors(const actor_wait_arguments& arguments, const streams& to, admin_client& admin) {
   obstacle_reporter obstacles{to, admin};
-  const auto stages = application_support::await_actors(admin, arguments.names, arguments.give_up_ms,
+  const auto give_up_ms = arguments.gives_up_at_timeout() ? arguments.connection.timeout_ms : arguments.give_up_ms;
+  const auto stages = application_support::await_actors(admin, arguments.names, give_up_ms,
                                                         [&](const auto& actor) { obstacles.check(actor); });
   if (!stages)
     return report(to, stages.error());
@@ -69,7 +71,10 @@ void add_actor_wait_command(CLI::App& actor, invocation& chosen) {
       "That includes the actors before them, followed files, open calls and the windows that are due.",
       "  troupe actor wait\n  troupe actor wait daily --give-up 1h\n", wait_for_actors);
   added->add_option("ACTOR", added.arguments->names, "The actors; all if none is named");
-  add_duration(*added.app, "--give-up", added.arguments->give_up_ms, "Fail after waiting this long");
+  const auto* give_up = add_duration(*added.app, "--give-up", added.arguments->give_up_ms,
+                                     "Fail after waiting this long; defaults to --timeout if that is given");
+  const auto* timeout = added.app->get_option("--timeout");
+  added.arguments->gives_up_at_timeout = [give_up, timeout] { return give_up->empty() && !timeout->empty(); };
 }
 
 } // namespace troupe::command

@@ -140,6 +140,8 @@ void topic_setup::check_configs() {
     if (!is_transient && !actor_.node)
       return owner_.fail(what);
     show_obstacle(what);
+    if (what == errc::invalid_config && obstacle_) // only an operator changes the topic's configs
+      obstacle_->update([](instance_status& status) { status.needs_operator = true; });
     supervision::run_after(self_, is_transient ? configs_retry_time : changelog_retry_time, again);
   });
 }
