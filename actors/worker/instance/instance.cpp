@@ -147,9 +147,20 @@ private:
     auto abort = [](const caf::actor& to) { caf::anon_send(to, client::close_producer{abort_timeout_ms}); };
     transactions_id_ = children_.add(supervision::tree::actor_client, {.stop = abort}, supervision::untyped(*producer));
     ask<client::transaction_result>(transactions_, client::init_transactions{}, [this](const auto& outcome) {
-      if (!failed("initialize transactions", outcome.what))
+      if (outcome.what == errc::permission_denied && !actor_.node)
+        end_job_without_transactions();
+      else if (!failed("initialize transactions", outcome.what))
         fetch_commit();
     });
+  }
+
+  /// No plan checks the ACLs of a job, and no `troupe status` would show that it keeps restarting.
+  void end_job_without_transactions() {
+    auto why = "cannot initialize transactions: the actor needs Write on the transactional ids with the prefix "
+               + actor_.definition.name + '-';
+    if (!actor_.has_changelog() && !actor_.has_repartition_topic())
+      why += "; add that ACL, or set its guarantee to at-least-once";
+    fail_for_good({errc::permission_denied, why});
   }
 
   void fetch_commit() {
