@@ -5,6 +5,8 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/start_point.hpp"
 
+#include <troupe/group_types.hpp>
+
 namespace troupe::admin_requests {
 
 struct recovery_target {

@@ -30,12 +30,16 @@ struct actor_move_arguments {
   std::vector<std::string> moved_stores;
   std::vector<std::string> left_stores;
   std::vector<std::string> kept;
+  bool is_in_place = false;
 };
 
 result<worker::rescale_choices> rescale_choices_of(const actor_move_arguments& arguments) {
   worker::rescale_choices choices{arguments.partitions,
                                   {arguments.moved_stores.begin(), arguments.moved_stores.end()},
                                   {arguments.left_stores.begin(), arguments.left_stores.end()}};
+  choices.is_in_place = arguments.is_in_place;
+  if (choices.is_in_place && (!choices.moved_stores.empty() || !arguments.kept.empty()))
+    return fail(errc::invalid_argument, "--in-place moves nothing, so it cannot be combined with --move or --keep");
   for (const auto& store : choices.left_stores)
     if (choices.moved_stores.contains(store) || store == "state")
       return fail(errc::invalid_argument, "--leave " + printable(store) + ": that store moves");
@@ -168,7 +172,7 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
 void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
   auto rescale = add_listing_command(
       actor, chosen, "rescale",
-      "Add partitions to an entity's inputs, and move each key's state to its new instance. Without\n"
+      "Add partitions to an actor's inputs, and move each key's state to its new instance. Without\n"
       "--partitions, finish or repair: after `topic alter`, an interruption or an upgrade. The actor is\n"
       "paused meanwhile.",
       "  troupe actor rescale accounts --partitions 12\n  troupe actor rescale accounts --keep ada=2\n",
@@ -197,6 +201,8 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
   };
   add_list("--move", arguments.moved_stores, "STORE", "A further store whose keys are those of the records");
   add_list("--leave", arguments.left_stores, "STORE", "A further store that stays with its instance");
+  rescale->add_flag("--in-place", arguments.is_in_place,
+                    "Move nothing: for a type without key_of() whose state does not belong to keys");
   add_list("--keep", arguments.kept, "KEY=INSTANCE",
            "Of a key with several states, keep this one and discard the others");
 }

@@ -15,9 +15,8 @@ bool has_state_by_partition(const actor_definition& actor, const std::string& to
 
 inline std::string growth_warning(const std::string& actor, const std::string& topic, std::int32_t partitions) {
   return "Actor " + actor + " has state by the partitions of " + topic
-         + ". An entity or a type with key_of() stops until it is rescaled: `troupe actor rescale " + actor
-         + " --partitions " + std::to_string(partitions)
-         + "` does both. The state of other types does not follow its keys.";
+         + ". If that state may belong to keys, the actor stops until it is rescaled: `troupe actor rescale " + actor
+         + " --partitions " + std::to_string(partitions) + "` does both.";
 }
 
 } // namespace troupe::metadata

@@ -5,6 +5,7 @@
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -38,18 +39,25 @@ client::group_offset unread_position() {
   return {offset{0}, no_leader_epoch, to_metadata(worker::input_mark{.unread = true})};
 }
 
-result<void> require_keyed_type(admin_client& admin, const metadata::actor_definition& actor) {
+/// Whether the type has homes for its keys by itself. Error: a rescale does not apply to it.
+result<bool> is_keyed_type(admin_client& admin, const metadata::actor_definition& actor) {
   auto workers = admin_requests::list_workers(admin);
   if (!workers)
     return fail(std::move(workers));
   std::erase_if(*workers, [&](const auto& host) { return std::ranges::count(host.types, actor.type) == 0; });
   if (workers->empty())
     return fail(errc::not_found, "no running node has its type " + actor.type);
-  for (const auto& host : *workers)
-    if (std::ranges::count(host.keyed_types, actor.type) == 0)
-      return fail(errc::invalid_argument, "only an entity or a type with key_of() can be rescaled; on node " + host.name
-                                              + ", its type " + actor.type + " is neither");
-  return {};
+  const auto traits = known_traits(actor, *workers).value_or(handler_traits{});
+  auto lacks_homes = [&](const auto& host) { return std::ranges::count(host.keyed_types, actor.type) == 0; };
+  const auto is_keyed = std::ranges::none_of(*workers, lacks_homes);
+  if (!is_keyed && !worker::may_store_by_key(traits))
+    return fail(errc::invalid_argument,
+                "its type " + actor.type + " has no state by key, and follows new partitions of its inputs by itself");
+  if (!is_keyed && !std::ranges::all_of(*workers, lacks_homes))
+    return fail(errc::invalid_argument,
+                "its type " + actor.type
+                    + " is an entity or has key_of() on some nodes only: finish deploying the program first");
+  return is_keyed;
 }
 
 bool has_forwarded_stage(const client::offset_map& commits) {
@@ -110,7 +118,9 @@ public:
 
   result<rescale_report> run(bool only_checks) {
     auto checked = check();
-    if (checked && only_checks)
+    if (checked && choices_.is_in_place)
+      checked = grow_in_place(only_checks);
+    else if (checked && only_checks)
       checked = plan(false);
     else if (checked)
       checked = await_upstream().and_then([this] {
@@ -185,7 +195,40 @@ private:
                   "a rescale needs metadata.version "
                       + std::to_string(static_cast<int>(metadata::metadata_level::lowest_served)) + ": "
                       + std::string{metadata::finalize_upgrade_hint});
-    return require_keyed_type(admin_, actor).and_then([this] { return check_other_readers(); });
+    return check_type(actor).and_then([this] { return check_other_readers(); });
+  }
+
+  result<void> check_type(const metadata::actor_definition& actor) {
+    auto is_keyed = is_keyed_type(admin_, actor);
+    if (!is_keyed)
+      return fail(std::move(is_keyed));
+    if (*is_keyed && choices_.is_in_place)
+      return fail(errc::invalid_argument, "the state of an entity or a type with key_of() cannot stay in place");
+    choices_.assigns_homes = !*is_keyed && !choices_.is_in_place;
+    if (!choices_.assigns_homes)
+      return {};
+    auto may_assign = application_support::has_metadata_level(admin_, metadata::metadata_level::assigned_homes);
+    if (may_assign && !*may_assign)
+      return fail(errc::unsupported_version, "moving the state of a type without key_of() needs metadata.version 16: "
+                                                 + std::string{metadata::finalize_upgrade_hint});
+    return may_assign.map([](bool) {});
+  }
+
+  /// The new instances start without state, and each record is handled where it arrives.
+  result<void> grow_in_place(bool only_checks) {
+    auto repartition = application_support::topic_if_any(admin_, repartition_);
+    if (!repartition)
+      return fail(std::move(repartition));
+    if (*repartition)
+      return fail(errc::invalid_argument, "its keys have homes, since it has topic '" + repartition_
+                                              + "', so their state cannot stay in place");
+    if (only_checks)
+      return {};
+    has_begun_ = true;
+    auto done = grow_topic(admin_, metadata::changelog_topic(name_), choices_.instances);
+    for (const auto& topic : growing_)
+      done = done.and_then([&] { return grow_topic(admin_, topic, choices_.instances); });
+    return done;
   }
 
   result<void> check_owners(const metadata::actor_definition& actor) {

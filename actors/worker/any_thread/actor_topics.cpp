@@ -102,6 +102,16 @@ bool should_start_forwarding(const placed_settings& actor, const changelog_shape
          && !changelog.exists && changelog.partitions > 1;
 }
 
+error rescale_needed(const placed_settings& actor, std::int32_t instances) {
+  auto text = "its keys are not yet divided among " + std::to_string(instances) + " instances: ";
+  if (!actor.is_keyed() && !actor.node) // a job forwards records only if its type says so
+    text += "give its type key_of(), and ";
+  text += "run `troupe actor rescale " + actor.definition.name + "`";
+  if (!actor.is_keyed())
+    text += "; if its state does not belong to the keys of its records, add --in-place";
+  return {errc::invalid_partitions, std::move(text)};
+}
+
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,
                                                          const metadata::metadata_image& image) {
   const auto& definition = actor.definition;
@@ -130,9 +140,7 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
   const auto is_users = !actor.has_repartition_topic() && names_repartition_topic(definition);
   const auto homes = is_users ? 0 : partition_count(image, metadata::repartition_topic(definition.name));
   if (actor.is_keyed() && partitions > 0 && (partitions < shape.partitions || (homes > 0 && homes < partitions)))
-    return fail(errc::invalid_partitions, "its keys are not yet divided among "
-                                              + std::to_string(std::max(partitions, shape.partitions))
-                                              + " instances: run `troupe actor rescale " + definition.name + "`");
+    return tl::unexpected<error>(rescale_needed(actor, std::max(partitions, shape.partitions)));
   if (!actor.has_changelog() || partitions == shape.partitions)
     return missing_repartition(actor, image, shape);
   if (partitions > shape.partitions)

@@ -32,6 +32,9 @@ bool names_repartition_topic(const metadata::actor_definition& actor);
 /// has state wherever its producers have put the keys, so it gets that topic only from a rescale.
 bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog);
 
+/// Why an actor with state does not run with this number of instances yet, and the command that lets it.
+error rescale_needed(const placed_settings& actor, std::int32_t instances);
+
 /// The changelog to create or grow; nothing if all is in place. The error's detail says what an operator must fix.
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,
                                                          const metadata::metadata_image& image);

@@ -87,10 +87,12 @@ record_route route_of(call_state& state, const context& in, const message& input
   const auto is_in_transit = settings.forwards && query.is_in_forwarding_lane;
   const auto is_astray = input.has_key() && (is_in_transit || moves_on(settings, input));
   if (!settings.has_repartition_topic()) {
-    if (is_astray)
-      state.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "
+    if (is_astray && !state.has_warned) {
+      state.problem = "a producer has put a key into another partition than Kafka's Java client would, so asks and "
                       "reads miss its state: run `troupe actor rescale "
-                      + in.name() + "`");
+                      + in.name() + "`";
+      state.warn_once(*state.problem);
+    }
     return {};
   }
   state.has_come_back = is_repartitioned(settings, input);

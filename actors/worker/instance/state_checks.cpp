@@ -8,13 +8,21 @@
 namespace troupe::worker {
 
 result<void> check_stored_homes(const instance_settings& instance, state_store& stores) {
+  const auto& name = instance.actor->definition.name;
+  if (instance.homes == 0 && !instance.actor->is_singleton()
+      && stores.table(homes_table).find(homes_assigned_key) != nullptr)
+    return fail(
+        errc::invalid_argument,
+        "since its rescale it needs topic '" + metadata::repartition_topic(name)
+            + "': give its principal Read, Write and Delete on it or, if it was deleted, run `troupe actor rescale "
+            + name + "`");
   const auto homes = stored_homes(stores);
   if (!homes || instance.homes == 0
       || (*homes == instance.homes && (*homes == 1 || instance.actor->has_repartition_topic())))
     return {};
-  return fail(errc::invalid_argument,
-              "its keys are divided among " + std::to_string(*homes) + " instances, which its topics do not show; "
-                  + "if that lasts, run `troupe actor rescale " + instance.actor->definition.name + "`");
+  return fail(errc::invalid_argument, "its keys are divided among " + std::to_string(*homes)
+                                          + " instances, which its topics do not show; "
+                                          + "if that lasts, run `troupe actor rescale " + name + "`");
 }
 
 void check_input_is_new(caf::event_based_actor* self, const instance_settings& instance, std::int64_t changed_ms,

@@ -1,5 +1,7 @@
 #include "actors/worker/placement/topic_setup.hpp"
 
+#include "actors/worker/any_thread/input_progress.hpp"
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/placement/required_configs.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -13,14 +15,12 @@ namespace {
 
 constexpr std::chrono::milliseconds changelog_retry_time{500};
 constexpr std::chrono::milliseconds configs_retry_time{50};
-/// A repartition topic that was created this often and is still not in the metadata is hidden by the ACLs.
-constexpr int forwarding_attempts_max = 20;
 /// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
 constexpr std::chrono::seconds obstacle_patience{10};
 /// Obstacles that last this long are a problem, whatever they are. A failover or a start of the cluster is shorter.
 constexpr std::chrono::seconds lasting_obstacle_time{30};
 /// Creating both topics takes fewer attempts, unless the ACLs hide one of them or this node's metadata is stale.
-constexpr int unseen_creations_max = forwarding_attempts_max + 10;
+constexpr int unseen_creations_max = 30;
 
 } // namespace
 
@@ -55,15 +55,27 @@ void topic_setup::check() {
     show_obstacle(missing ? tables_.obstacle() : missing.error());
   else if (!*missing)
     check_configs();
+  else if ((*missing)->exists && !(*missing)->is_repartition && actor_.has_stores_by_partition())
+    grow_unless_it_has_state(**missing);
   else
     create_topic(**missing);
   owner_.checked();
 }
 
+/// For a type whose keys have no homes, only a topic that a rescale has created counts, and not one of that name.
+bool topic_setup::may_forward() const {
+  if (actor_.is_keyed())
+    return true;
+  const auto catalog = actor_.actors && actor_.has_stores_by_partition() ? actor_.actors->topics() : nullptr;
+  const auto* topic =
+      catalog ? catalog->image->find_topic(metadata::repartition_topic(actor_.definition.name)) : nullptr;
+  return topic != nullptr && metadata::is_owned(*topic);
+}
+
 void topic_setup::adopt_repartition_topic() {
   const auto topic = metadata::repartition_topic(actor_.definition.name);
-  if (!actor_.is_keyed() || actor_.is_singleton() || actor_.has_repartition_topic()
-      || partition_count(*image_, topic) == 0 || names_repartition_topic(actor_.definition))
+  if (!may_forward() || actor_.is_singleton() || actor_.has_repartition_topic() || partition_count(*image_, topic) == 0
+      || names_repartition_topic(actor_.definition))
     return;
   if (has_shared_settings_)
     return owner_.fail({errc::busy, "it restarts to read topic '" + topic + "'"});
@@ -72,22 +84,51 @@ void topic_setup::adopt_repartition_topic() {
   is_creating_ = false;
 }
 
-/// An entity whose principal may not have a repartition topic runs without one.
+/// New instances would start the state of their keys from nothing. Many types that may have stores use none.
+void topic_setup::grow_unless_it_has_state(const changelog_shape& shape) {
+  const auto& name = actor_.definition.name;
+  const auto changelog = changelog_id();
+  if (examined_changelog_ && examined_changelog_->first == changelog) {
+    must_rescale_ = examined_changelog_->second;
+    if (must_rescale_)
+      return show_obstacle(rescale_needed(actor_, shape.partitions));
+    examined_changelog_.reset(); // it may have state by the next time
+    return create_topic(shape);
+  }
+  if (is_creating_ || std::exchange(is_examining_, true))
+    return;
+  end_query query;
+  for (std::int32_t number = 0; number < partition_count(*image_, metadata::changelog_topic(name)); ++number)
+    query.partitions.insert({metadata::changelog_topic(name), partition_id{number}});
+  auto examine = [this, changelog, count = query.partitions.size()](const partition_offsets& ends) {
+    const auto has_records = std::ranges::any_of(ends, [](const auto& one) { return one.second > offset{0}; });
+    const auto is_known = has_records || ends.size() == count;
+    if (is_known)
+      examined_changelog_ = {changelog, has_records};
+    supervision::run_after(self_, is_known ? std::chrono::milliseconds{0} : changelog_retry_time, [this] {
+      is_examining_ = false;
+      check();
+    });
+  };
+  list_ends(self_, *actor_.cluster, *image_, query, examine);
+}
+
 void topic_setup::create_topic(changelog_shape shape) {
   if (std::exchange(is_creating_, true))
     return;
-  const auto is_optional = forwarding_attempts_ < forwarding_attempts_max && should_start_forwarding(actor_, shape);
-  shape.is_repartition |= is_optional;
-  create_changelog(self_, actor_, shape, [this, is_optional](const std::string& why) {
-    if (is_optional && why.find(wire::name(wire::error_code::topic_authorization_failed)) != std::string::npos)
-      forwarding_attempts_ = forwarding_attempts_max;
+  shape.is_repartition |= should_start_forwarding(actor_, shape);
+  create_changelog(self_, actor_, shape, [this, shape](const std::string& why) {
+    if (shape.is_repartition && why.find(wire::name(wire::error_code::topic_authorization_failed)) != std::string::npos)
+      show_obstacle({errc::permission_denied,
+                     why
+                         + "; to keep one state for each key, its principal needs Create, Read, Write and Delete on "
+                           "that topic: add the ACL, or set grant_acls"});
     else if (why.empty() && !has_topics_ && ++unseen_creations_ > unseen_creations_max)
       show_obstacle(
           {errc::unknown_topic_or_partition,
            "it has created its changelog or repartition topic, but cannot see it: it needs Read on that topic"});
     else if (!has_topics_ && !is_configuring_)
       show_obstacle({errc::invalid_config, why});
-    forwarding_attempts_ += is_optional && why.empty() ? 1 : 0;
     supervision::run_after(self_, changelog_retry_time, [this] {
       is_creating_ = false;
       check();
@@ -155,7 +196,7 @@ void topic_setup::show_obstacle(const error& what) {
   if (what.detail.empty())
     return;
   const auto is_known_to_last = what == errc::unknown_topic_or_partition || what == errc::invalid_partitions
-                                || what == errc::no_space || what == errc::in_use;
+                                || what == errc::permission_denied || what == errc::no_space || what == errc::in_use;
   obstacle_ = actor_.statuses->add({.actor = actor_.definition.name,
                                     .last_error = what.detail,
                                     .needs_operator = is_known_to_last || (is_lasting_ && *is_lasting_)});

@@ -39,7 +39,9 @@ public:
   topic_id deleted_changelog() const { return deleted_changelog_; }
 
 private:
+  bool may_forward() const;
   void adopt_repartition_topic();
+  void grow_unless_it_has_state(const changelog_shape& shape);
   bool follow_replay_topic();
   void create_topic(changelog_shape shape);
   void check_configs();
@@ -58,13 +60,15 @@ private:
   std::shared_ptr<bool> is_lasting_;
   std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
   topic_id deleted_changelog_;
-  int forwarding_attempts_ = 0;
+  /// The last changelog of an actor without homes that was examined before growing it, and whether it had records.
+  std::optional<std::pair<topic_id, bool>> examined_changelog_;
   int unseen_creations_ = 0; ///< that have succeeded since the topics were last complete
   bool has_topics_ = false;
   bool has_shared_settings_ = false; ///< other threads may read `actor_`
   bool must_rescale_ = false;
   bool is_configuring_ = false;
   bool is_creating_ = false;
+  bool is_examining_ = false;
 };
 
 } // namespace troupe::worker

@@ -4,6 +4,7 @@
 //     table __troupe.homes     key "count"       the number of instances among which the keys are divided
 //                              key "forwarded"   empty; records have passed through the repartition topic
 //                              key "floors"      for each rescale: sized(the watermark of each instance before it)
+//                              key "assigned"    empty; a rescale has given homes to the keys of a type that has none
 #pragma once
 
 #include "runtime/base/strings.hpp"
@@ -17,6 +18,7 @@ constexpr std::string_view homes_table = "__troupe.homes";
 constexpr std::string_view homes_count_key = "count";
 constexpr std::string_view homes_forwarded_key = "forwarded";
 constexpr std::string_view homes_floors_key = "floors";
+constexpr std::string_view homes_assigned_key = "assigned";
 
 inline std::int32_t home_of(std::string_view key, std::int32_t homes) {
   return record::partition_of_key(key, homes).value();

@@ -172,6 +172,8 @@ private:
     if (!versions.empty() && *versions.begin() != "1")
       common_rows_[version_row] = *versions.begin();
     share_watermarks();
+    if (choices_.assigns_homes)
+      common_rows_[changelog_key(homes_table, homes_assigned_key)] = "";
     common_rows_[changelog_key(homes_table, homes_count_key)] = std::to_string(choices_.instances);
     for (std::int32_t instance = 0; instance < choices_.instances; ++instance)
       for (const auto& [key, value] : common_rows_)

@@ -21,7 +21,9 @@ struct rescale_choices {
   std::set<std::string> left_stores{};        ///< those that stay with their instance
   std::map<std::string, std::int32_t> kept{}; ///< for a key with several states, the instance whose state it keeps
   std::int32_t former_instances =
-      0; ///< the partitions of the repartition topic, which an interrupted rescale has not changed
+      0;                      ///< the partitions of the repartition topic, which an interrupted rescale has not changed
+  bool is_in_place = false;   ///< no row moves, and the keys get no homes
+  bool assigns_homes = false; ///< the type is no entity and has no key_of()
 };
 
 struct changelog_write {
