@@ -93,7 +93,7 @@ CAF_TEST(returning accepts and failing releases) {
   queue_shop cluster;
   cluster.submit({"a", "b", "c", "flaky", "boom", "d", "later", "reject", "garbled", "huge"});
   auto workers = cluster.client().work({"a", {"in"}, 2, "dead", 3}, obey);
-  CAF_REQUIRE(cluster.finishes(10));
+  CAF_REQUIRE(cluster.finishes(10, 8s)); // with the pauses before the second and third runs
   CAF_CHECK_EQUAL(cluster.sorted("out"),
                   (lines{"a=1", "b=1", "c=1", "d=1", "flaky=2", "later=1", "later=2", "reject=1"}));
   std::map<std::string, std::string> deliveries;
@@ -106,6 +106,43 @@ CAF_TEST(returning accepts and failing releases) {
   CAF_CHECK_EQUAL(cluster.admin.describe_group("a").value().members.size(), 2u);
   CAF_CHECK(workers.stop());
   CAF_CHECK(cluster.admin.describe_group("a").value().state == "Empty");
+}
+
+CAF_TEST(a failing job is retried with pauses for half an hour and then kept) {
+  for (auto is_placed : {false, true}) {
+    int runs = 0;
+    auto failing = [&runs](const message&, context& context) {
+      ++runs;
+      context.release();
+    };
+    queue_shop cluster{{failing}};
+    cluster.submit({"poison"});
+    std::optional<job> workers;
+    if (is_placed)
+      cluster.place([](auto& actor) { actor.dead_letter_topic.clear(); });
+    else
+      workers = cluster.work(failing);
+    CAF_REQUIRE(cluster.run_until([&] { return runs > 0; }));
+    cluster.advance(10s);
+    CAF_CHECK_EQUAL(runs, 4);
+    cluster.advance(30min);
+    CAF_CHECK(!cluster.admin.describe_topic("a-failed"));
+    cluster.advance(8min);
+    CAF_CHECK_EQUAL(runs, 43);
+    CAF_CHECK_EQUAL(cluster.contents("a-failed"), lines{"poison=poison"});
+  }
+}
+
+CAF_TEST(an actor that drops its max_attempts takes the limit from its group) {
+  queue_shop cluster;
+  cluster.place([](auto& actor) { actor.max_attempts = 3; });
+  cluster.submit({"boom"});
+  CAF_REQUIRE(cluster.finishes(1, 10s));
+  cluster.place([](auto& actor) { actor.max_attempts = {}; });
+  cluster.advance(5s);
+  cluster.submit({"boom"});
+  cluster.advance(1min);
+  CAF_CHECK_EQUAL(cluster.contents("dead"), lines{"boom=boom"});
 }
 
 CAF_TEST(a slow record keeps its lock and holds up no other) {

@@ -41,7 +41,7 @@ CAF_TEST(a failure of prepare is an attempt and a retry is none) {
     auto is_up = false;
     shop cluster{{measuring{&is_up}}};
     cluster.actor.mode = mode;
-    cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
+    cluster.place([](auto& actor) { actor.dead_letter_topic = "dead", actor.max_attempts = 3; });
     CAF_REQUIRE(cluster.reaches(instance_state::running));
     cluster.write("in", {{"a", "x"}, {"b", "wait"}, {"c", "xx"}});
     CAF_REQUIRE(cluster.reports("in-0 offset 1: retrying later: 503"));

@@ -1,4 +1,5 @@
 #include "runtime/coordinator/share/share_records.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/builder.hpp"
@@ -70,17 +71,27 @@ private:
   void next() override { run_.topic.is_zero() ? configure() : finishing_ ? stop() : produce_jobs(); }
 
   void configure() {
+    constexpr std::int8_t topic_resource = 2;
     constexpr std::int8_t group_resource = 32;
     constexpr std::array backoffs{"0", "100", "3000"}; // the last lets the group read past the lock limit
     wire::incremental_alter_configs_request request;
     request.resources.push_back({group_resource,
                                  group_,
-                                 {{std::string{metadata::dead_letter_topic_config}, 0, dead_letters()},
-                                  {std::string{metadata::share_offset_reset_config}, 0, "earliest"},
+                                 {{std::string{metadata::share_offset_reset_config}, 0, "earliest"},
                                   {"share.delivery.backoff.max.ms", 0, "3000"},
                                   {"share.delivery.backoff.ms", 0, backoffs.at(random_.below(backoffs.size()))}}});
+    auto& configs = request.resources.back().configs;
+    if (dead_letters() == metadata::preferred_failed_jobs_topic(group_)) {
+      // The checkers know only planned topics, so the group is handed one. The brokers record its sources.
+      configs.push_back({std::string{metadata::share_defaults_config}, 0, "true"});
+      request.resources.push_back(
+          {topic_resource, dead_letters(), {{std::string{metadata::failed_jobs_group_key}, 0, group_}}});
+    } else {
+      configs.push_back({std::string{metadata::dead_letter_topic_config}, 0, dead_letters()});
+    }
     require<wire::incremental_alter_configs_response>(
-        {{topic().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
+        {{topic().name, 0}}, request,
+        [](auto& r) { return std::max(r.responses.at(0).error_code, r.responses.back().error_code); },
         [this](auto&) { after(200, [this] { await_configs(); }); });
   }
 

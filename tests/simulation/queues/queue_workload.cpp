@@ -4,7 +4,7 @@ namespace troupe::simulation::cluster {
 
 void plan_queue(plan& drawn) {
   drawn.add_topic("jobs", 3, workload::queue);
-  drawn.add_topic("dead-letters", 1, workload::dead_letters);
+  drawn.add_topic(drawn.seed % 2 == 0 ? "workers-failed" : "dead-letters", 1, workload::dead_letters);
   for (auto& node : drawn.nodes) {
     node.group_share_delivery_count_limit = simulated_delivery_limit;
     node.group_share_record_lock_duration_ms = 1'500;

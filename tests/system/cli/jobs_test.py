@@ -87,7 +87,7 @@ def until_end_leaves_a_failing_job_in_the_queue(broker):
     said = broker.run(*worker, *shell("exit $(cat)")).err
     check_contains(said, "delivery 5: the job is left in the queue", "2 succeeded, 0 failed (0 discarded), 1 returned")
     said = broker.run(*worker, "--retry-for", "1s", *shell("exit $(cat)")).err
-    check_contains(said, "the job has kept failing for 1s, and is discarded")
+    check_contains(said, "the job has kept failing for 1s, and goes to topic 'cron-failed'")
 
 
 @cases.case
@@ -201,6 +201,7 @@ def a_job_that_kills_its_worker_fails_alone(broker):
 def discarded_jobs_are_counted(broker):
     worker = queue(broker, "lossy", [0, 1, 65])
     without_pauses(broker, "lossy")
+    broker.run("group", "config", "lossy", "-c", "share.discard.failed.enable=true")
     said = broker.run(*worker, "--retry-for", 0, *shell("exit $(cat)")).err
     check_contains(said, "delivery 5: the job has reached the delivery limit, and is discarded")
     check_contains(said, "1 succeeded, 2 failed (2 discarded)")
@@ -299,7 +300,7 @@ def a_topology_declares_a_group(broker):
         file.write_text(f'{head}dead_letter_topic = "unsent"\nbackoff = "{seconds}s"\nshare.delivery.count.limit = 3\n')
         broker.run("apply", file)
         values = {row["value"] for row in broker.command("group", "config", "declared") if row["source"] == "group"}
-        check_equal(values, {"unsent", f"{seconds}000", "3"}, "the configs")
+        check_equal(values, {"unsent", f"{seconds}000", "3", "earliest", "read_committed", "true"}, "the configs")
         check("group declared" not in broker.run("plan", file).out, "a second plan")
     for line, error in (
         ('dead_letter_topic = "typo"', "declare its dead-letter topic"),

@@ -218,14 +218,16 @@ def open_transaction(broker, name):
     )
     producer.stdin.write(name.encode() + b"\n" * 8192)  # it reads whole blocks, and skips empty lines
     producer.stdin.flush()
-    process.wait_until(lambda: name in read(broker, "ledger"), 30, f"the record of {name}", 0.1)
+    process.wait_until(
+        lambda: name in read(broker, "ledger", "--isolation=uncommitted"), 30, f"the record of {name}", 0.1
+    )
     return producer
 
 
 @cases.case
 def transactions_are_shown_aborted_and_hidden(broker):
     def committed():
-        return read(broker, "ledger", "--isolation", "read_committed")
+        return read(broker, "ledger")
 
     broker.run("produce", "ledger", input=b"plain\n")
     by_id, by_offset, kept = (open_transaction(broker, name) for name in ("by-id", "by-offset", "kept"))

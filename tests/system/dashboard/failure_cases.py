@@ -94,8 +94,8 @@ def failed_jobs_lead_to_their_records(bench):
     with WebNode() as node:
         node.create_topic("jobs")
         node.web.ok("/topics/jobs", "ada")
-        for group, letters in (("kept", ["--config=errors.deadletterqueue.topic.name=failed"]), ("lost", [])):
-            node.run("group", "config", group, "--config=share.auto.offset.reset=earliest", *letters)
+        node.run("group", "config", "lost", "--config=share.discard.failed.enable=true")
+        for group in ("kept", "lost"):
             node.run(
                 "consume",
                 "jobs",

@@ -89,7 +89,7 @@ def check_restored(broker, counter, expected):
     check_equal(
         [value for _, value in committed(first, "ledger")], ["committed", "committed too", "new"], "committed records"
     )
-    check_equal(len(values(first, "ledger")), 5, "all records")
+    check_equal(len(values(first, "ledger", "--isolation", "read_uncommitted")), 5, "all records")
 
 
 def check_continues(one, counter, expected):

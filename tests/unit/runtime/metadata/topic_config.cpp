@@ -260,8 +260,9 @@ CAF_TEST(every option refuses what is of another type or beyond its range) {
       break;
     case option_type::text:
       for (auto word : {"", "x", "1"})
-        CAF_CHECK_EQUAL(valid(option.name, word),
-                        option.name == "remote.log.restored.from" || option.name == "actor.owner");
+        CAF_CHECK_EQUAL(valid(option.name, word), option.name == "remote.log.restored.from"
+                                                      || option.name == "actor.owner"
+                                                      || option.name == "failed.jobs.group");
       break;
     case option_type::list:
       for (auto bad : {",", "a,,b", "delete,"})

@@ -54,6 +54,21 @@ struct retry_rig : share::share_rig {
 
 CAF_TEST_FIXTURE_SCOPE(retry_tests, retry_rig)
 
+CAF_TEST(a delivery reports the pauses so far unless the group has its own limit) {
+  append(1);
+  take();
+  auto paused_ms_after = [this](std::int64_t wait_ms) {
+    acknowledge(0, 0, verdict::postpone);
+    run(wait_ms);
+    take();
+    return replies[last].acquired.at(0).paused_ms;
+  };
+  CAF_CHECK_EQUAL(paused_ms_after(3'600'000), 810); // the wait for a worker does not count
+  CAF_CHECK_EQUAL(paused_ms_after(2'000), 810 + 1'620);
+  config.has_own_limit = true;
+  CAF_CHECK_EQUAL(paused_ms_after(4'000), 0);
+}
+
 CAF_TEST(the pauses of a postponed record double from a second to a minute and survive a failover) {
   append(1);
   const auto began = now;

@@ -118,6 +118,7 @@ struct share_rig {
     budget->order = order;
     budget->skips_spent_since = skips_spent_since;
     budget->starts_at_earliest = starts_at_earliest;
+    budget->defaults_to_earliest = defaults_to_earliest;
     budget->runs_in_parallel = runs_in_parallel;
     ask({member, {}, budget});
     return acquired();
@@ -158,6 +159,7 @@ struct share_rig {
   retry_order order = retry_order::by_partition;
   std::optional<timestamp_ms> skips_spent_since;
   bool starts_at_earliest = false;
+  bool defaults_to_earliest = false;
   bool runs_in_parallel = false;
   offset local_start{0};         ///< the records below it are in an object store that does not deliver them
   errc store_error = errc::none; ///< none: it hangs
