@@ -262,14 +262,13 @@ CAF_TEST(a fetch can make a partition without a start begin at its first record)
 }
 
 CAF_TEST(a worker starts at the first record unless the group sets its start) {
+  append(2);
+  defaults_to_earliest = true;
   for (const auto has_own_start : {false, true}) {
-    share::share_rig rig;
-    rig.group = {};
-    CAF_REQUIRE(rig.serve(coordinator::share_heartbeat{"a", 0, "", "", {}, {{"t"}}}).has_value());
-    rig.append(2);
-    rig.config.has_own_start = has_own_start;
-    rig.defaults_to_earliest = true;
-    CAF_CHECK_EQUAL(rig.fetch(), has_own_start ? "" : "0-1#1");
+    CAF_REQUIRE(serve(coordinator::alter_share_offsets{{{partition, no_offset}}}).has_value());
+    fail_over();
+    config.has_own_start = has_own_start;
+    CAF_CHECK_EQUAL(fetch(), has_own_start ? "" : "0-1#1");
   }
 }
 
