@@ -346,6 +346,8 @@ private:
     if (!is_changelog(batch.records.topic())) {
       if (is_frozen_)
         return;
+      if (intake_)
+        intake_->set_clock(wall_instant{actor_.wall_ms()});
       machine_.add_batch(std::move(batch.records), batch.id);
       return advance();
     }

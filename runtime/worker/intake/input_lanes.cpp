@@ -14,6 +14,8 @@ constexpr std::size_t lane_max_bytes = 4 << 20;
 constexpr std::size_t all_lanes_bytes = 16 << 20;
 /// While its own lane is behind, an instance reads ahead for at most this long, with pauses of the same length.
 constexpr std::int64_t look_ahead_ms = 500;
+/// A smaller difference between a producer's clock and the node's is ordinary, and changes no order.
+constexpr std::int64_t clock_tolerance_ms = 60'000;
 constexpr event_instant before_all_records = event_epoch - 1;
 
 bool is_in_input_lane(std::int64_t id, partition_id partition, const client::received_record& record) {
@@ -70,8 +72,7 @@ std::string with_lanes_up_to(const std::string& metadata, offset end) {
 
 // --- one lane ---
 
-void input_lane::add(const client::record_batch& batch, const client::record_batch::iterator& at, const item& next,
-                     bool is_timed) {
+void input_lane::add(const client::record_batch& batch, const client::record_batch::iterator& at, const item& next) {
   if (!next.is_adjacent && (size() == 0 || items_.back().offset < read.value())) { // its first one of this batch
     pieces_.push_back({batch, at});
     pinned_bytes_ += batch.size_bytes();
@@ -79,12 +80,10 @@ void input_lane::add(const client::record_batch& batch, const client::record_bat
   CHECK_INSTANCE(!pieces_.empty(), "an item that continues a batch follows one that is not taken");
   ++pieces_.back().items;
   items_.push_back(next);
-  if (is_timed)
-    add_time(next.time);
 }
 
-/// Neither an ask's clock nor one wrong time holds up the records behind it until the other lanes have passed them.
-void input_lane::add_time(std::optional<event_instant> given) {
+/// Neither an ask's clock nor a wrong time holds up the records behind it until the other lanes have passed them.
+void input_lane::add_time(std::optional<event_instant> given, std::optional<wall_instant> now) {
   if (timed_ == items_.size())
     return;
   const auto time = given.value_or(before_all_records);
@@ -93,6 +92,14 @@ void input_lane::add_time(std::optional<event_instant> given) {
   at->time = at->origin.lane == unordered_lane ? before_all_records : time;
   if (at->time < event_epoch || at->is_ask)
     return;
+  at->is_ahead = now && time > as_event_time(*now) + clock_tolerance_ms;
+  if (!at->is_ahead) {
+    const auto first = at - static_cast<std::ptrdiff_t>(earlier);
+    for (auto one = at; one != first && ((--one)->is_ahead || one->is_ask);) {
+      one->time = std::min(one->time, time);
+      one->is_ahead = false;
+    }
+  }
   if (at->is_interleaved) {
     for (; earlier > 0 && ((--at)->time > time || at->is_ask); --earlier)
       at->time = std::min(at->time, time);
@@ -200,7 +207,7 @@ input_lane& input_lanes::lane_of(const client::received_record& record, const re
   return lanes_.back();
 }
 
-void input_lanes::add(const client::record_batch& batch) {
+void input_lanes::add(const client::record_batch& batch, std::optional<wall_instant> now) {
   for (auto& lane : lanes_) // a few batches arrive after a pause
     lane.is_receiving = lane.read >= reader_
                         && (!is_full(lane) || reader_state_ == reader_state::paused || is_forwarding(lane)
@@ -213,7 +220,9 @@ void input_lanes::add(const client::record_batch& batch) {
     item.is_adjacent = std::exchange(previous, nullptr) == &lane;
     if (!lane.is_receiving || at->offset < lane.read || (!committed_lanes_.empty() && is_handled(*at)))
       continue;
-    lane.add(batch, at, item, !settings_.has_time_of && !is_forwarding(lane));
+    lane.add(batch, at, item);
+    if (!settings_.has_time_of && !is_forwarding(lane))
+      lane.add_time(item.time, now);
     previous = &lane;
   }
   is_at_end_ &= batch.next_offset() <= front_;
@@ -262,7 +271,7 @@ bool input_lanes::has_heads(std::optional<offset> end) const {
       && !is_reached(end, front_)) // it may have further lanes
     return false;
   return std::ranges::all_of(lanes_, [&](const auto& lane) {
-    return (lane.is_interleaved() ? is_full(lane, 2) : lane.size() > 0) || is_reached(end, lane.read)
+    return (lane.may_hide_earlier() ? is_full(lane, 2) : lane.size() > 0) || is_reached(end, lane.read)
            || is_forwarding(lane);
   });
 }

@@ -48,13 +48,13 @@ public:
     bool is_awaited = false;     ///< by a caller
     bool is_adjacent = false;    ///< to the previous item, in one batch
     bool is_interleaved = false; ///< its input has the outputs of several instances or calls, in any order
+    bool is_ahead = false;       ///< of the clock, and no punctual record has followed it yet
   };
 
   input_lane(std::int64_t lane_id, offset first) : id(lane_id), read(first) {}
 
-  /// `is_timed` is false if its time is yet to come from add_time().
-  void add(const client::record_batch& batch, const client::record_batch::iterator& at, const item& next,
-           bool is_timed);
+  /// It has no time until add_time().
+  void add(const client::record_batch& batch, const client::record_batch::iterator& at, const item& next);
   /// The items that are not taken.
   std::size_t size() const noexcept { return items_.size() - taken_; }
   const item& operator[](std::size_t index) const { return items_[taken_ + index]; }
@@ -70,13 +70,16 @@ public:
 
   /// Whether the item has its final time, which depends on its successor.
   bool is_timed(std::size_t index) const {
-    return timed_ >= (is_interleaved() ? items_.size() : std::min(items_.size(), taken_ + index + 2));
+    return timed_ >= (may_hide_earlier() ? items_.size() : std::min(items_.size(), taken_ + index + 2));
   }
-  /// Whether its next records may hide earlier ones. Each then counts as early as the earliest one behind it.
-  bool is_interleaved() const { return !items_.empty() && items_.back().is_interleaved; }
+  /// Whether its next record may hide earlier ones, because it is interleaved or ahead of the clock. It then counts as
+  /// early as those.
+  bool may_hide_earlier() const {
+    return !items_.empty() && (items_.back().is_interleaved || (size() > 0 && items_[taken_].is_ahead));
+  }
   std::vector<input_slice> untimed() const;
-  /// For the first item that has none. Without a time, it goes first.
-  void add_time(std::optional<event_instant> given);
+  /// For the first item that has none. Without a time, it goes first. `now` is when it was read, if known.
+  void add_time(std::optional<event_instant> given, std::optional<wall_instant> now);
 
   std::int64_t id;
   offset read;               ///< it has got all its records before this offset
@@ -111,15 +114,15 @@ public:
   void resume(const client::group_offset& committed);
   /// The partition seems to end at a cut of a rescale. Up to that of the first stage, it is divided as before.
   void set_limit(std::optional<offset> limit, bool is_first_stage);
-  void add(const client::record_batch& batch);
+  void add(const client::record_batch& batch, std::optional<wall_instant> now = {});
   void add_end(offset next);
   /// The reader has gone back to `next`.
   void truncate(offset next);
 
   /// How far the partition has been read.
   offset front() const noexcept { return front_; }
-  /// Whether each lane that is not forwarded has a record waiting, or has none before `end`. An interleaved one must
-  /// be half full instead.
+  /// Whether each lane that is not forwarded has a record waiting, or has none before `end`. One that may hide
+  /// earlier records must be half full instead.
   bool has_heads(std::optional<offset> end) const;
   bool has_read() const noexcept { return has_read_; }
   /// Whether the reader has found nothing after front().

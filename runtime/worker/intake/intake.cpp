@@ -51,7 +51,7 @@ input_lanes& intake::note_delivery(const client::named_partition& input) {
 
 void intake::add(const client::record_batch& records) {
   auto& to = note_delivery({records.topic(), records.partition()});
-  to.add(records);
+  to.add(records, clock_);
   if (const auto& last = to.lanes().back();
       (to.settings().is_repartition && to.lanes().size() > 1) || (to.is_forwarding(last) && last.size() > 0))
     is_forwarding_ = true;
@@ -143,7 +143,8 @@ const intake::barrier* intake::find_barrier(contest& next, steady_instant now) {
 bool intake::has_all_heads(const barrier* within, steady_instant now) {
   for (std::size_t index = 0; index < partitions_.size(); ++index) {
     const auto& one = partitions_[index];
-    if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0 && !one.lanes().front().is_interleaved())
+    if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0
+        && !one.lanes().front().may_hide_earlier())
       continue;
     std::optional<offset> end;
     if (within != nullptr)
@@ -206,7 +207,7 @@ std::vector<input_slice> intake::take_untimed() {
 void intake::add_times(const std::vector<std::optional<event_instant>>& times) {
   if (const auto lane = std::exchange(being_timed_, {}))
     for (const auto time : times)
-      lane_at(*lane).add_time(time);
+      lane_at(*lane).add_time(time, clock_);
 }
 
 // --- rounds ---

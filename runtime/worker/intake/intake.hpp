@@ -49,6 +49,8 @@ public:
 
   const std::vector<input_lanes>& partitions() const noexcept { return partitions_; }
   input_lanes& partition(const client::named_partition& input) { return partitions_[index_of_.at(input)]; }
+  /// Before add(). A record that is well ahead of this time does not hold up the punctual ones behind it.
+  void set_clock(wall_instant now) { clock_ = now; }
   void add(const client::record_batch& records);
   void add_end(const client::named_partition& input, offset next);
   void truncate(const client::named_partition& input, offset next);
@@ -132,6 +134,7 @@ private:
   const bool needs_rounds_;
   const bool awaits_upstream_;
   const std::optional<std::int64_t> max_wait_ms_;
+  std::optional<wall_instant> clock_;        ///< when the last batch was read
   std::optional<steady_instant> asks_go_at_; ///< while the next record waits for its round or a transaction
   bool is_round_behind_transaction_ = false;
   peer_wait peers_;

@@ -168,6 +168,23 @@ CAF_TEST(one wrong time does not hold up its lane) {
   CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 2, 9'000'000, 3, 4}));
 }
 
+CAF_TEST(records of a fast clock do not hold up their lane) {
+  intake lanes{test::merging({names.begin(), names.end()})};
+  lanes.set_clock(wall_instant{10});
+  lanes.add(batch_of(0, 0, {record_at(1), record_at(600'002), record_at(600'003)}));
+  lanes.add(batch_of(1, 0, {record_at(2), record_at(5)}));
+  lanes.add_end(names[1], offset{2});
+  std::vector<std::int64_t> times;
+  while (const auto slice = lanes.take(steady_instant{0}))
+    handle(lanes, slice, times);
+  CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1})); // the next batch may have an earlier record
+  lanes.add(batch_of(0, 3, {record_at(4)}));
+  lanes.add_end(names[0], offset{4});
+  while (const auto slice = lanes.take(steady_instant{0}))
+    handle(lanes, slice, times);
+  CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 2, 600'002, 600'003, 4, 5}));
+}
+
 CAF_TEST(a busy input with older times does not starve another) {
   auto settings = test::merging({names.begin(), names.end()});
   settings.needs_rounds = true;
