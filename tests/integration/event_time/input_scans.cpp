@@ -25,10 +25,6 @@ void add_two_silences(backlog_cluster& cluster, const lines& keys) {
   cluster.flush();
 }
 
-lines in_live_order(const lines& keys) {
-  return {keys[0] + " silent", keys[1] + " silent", keys[0] + " back", keys[1] + " back"};
-}
-
 lines key_by_key(const lines& keys) {
   return {keys[0] + " silent", keys[0] + " back", keys[1] + " silent", keys[1] + " back"};
 }
@@ -99,7 +95,7 @@ CAF_TEST(timers wait for the end of a backlog that cannot be scanned) {
   caf::anon_send(other, client::send_records{0, {answer}});
   CAF_REQUIRE(client::ask<client::producer_flushed>(access, other, client::flush_producer{}));
   cluster.define(script_actor("silence", {"in"}, {"out"}, silence_script));
-  cluster.advance(20s);
+  cluster.advance(2s);
   CAF_CHECK_EQUAL(cluster.instances("silence").at(0).handled, 2U);
   CAF_REQUIRE(client::ask<client::transaction_result>(access, other, client::commit_transaction{}));
   cluster.settle();
@@ -180,28 +176,23 @@ CAF_TEST(the summary of a scan is exact for few records and never too late for m
   }
 }
 
-CAF_TEST(a scan waits for an input that is unavailable for a moment and then gives up) {
-  for (const auto returns : {true, false}) {
-    backlog_cluster cluster{{.node = "node = [{count = 3}]", .in = ", partitions = 2, replication_factor = 1"}};
-    const auto partitions = cluster.admin.describe_topic("in").value().partitions;
-    const auto running = "n" + encoded(partitions.at(0).leader);
-    const auto lost = "n" + encoded(partitions.at(1).leader);
-    CAF_REQUIRE_NOT_EQUAL(running, lost);
-    auto silence = script_actor("silence", {"in"}, {"out"}, silence_script);
-    silence.nodes = {running};
-    cluster.define(silence);
-    const auto keys = keys_of_instance(0, 3);
-    cluster.add(keys[2], 0); // only the first record waits for the other instance
-    cluster.settle();
-    cluster.stop(lost);
-    cluster.advance(15s);
-    add_two_silences(cluster, keys);
-    cluster.advance(2s);
-    if (returns)
-      cluster.start(lost);
-    cluster.advance(12s);
-    CAF_CHECK_EQUAL(cluster.values("out"), returns ? in_live_order(keys) : key_by_key(keys));
-  }
+CAF_TEST(no record waits for a scan that finds an input unavailable) {
+  backlog_cluster cluster{{.node = "node = [{count = 3}]", .in = ", partitions = 2, replication_factor = 1"}};
+  const auto partitions = cluster.admin.describe_topic("in").value().partitions;
+  const auto running = "n" + encoded(partitions.at(0).leader);
+  const auto lost = "n" + encoded(partitions.at(1).leader);
+  CAF_REQUIRE_NOT_EQUAL(running, lost);
+  auto silence = script_actor("silence", {"in"}, {"out"}, silence_script);
+  silence.nodes = {running};
+  cluster.define(silence);
+  const auto keys = keys_of_instance(0, 3);
+  cluster.add(keys[2], 0); // only the first record waits for the other instance
+  cluster.settle();
+  cluster.stop(lost);
+  cluster.advance(15s);
+  add_two_silences(cluster, keys);
+  cluster.advance(5s);
+  CAF_CHECK_EQUAL(cluster.values("out"), key_by_key(keys));
 }
 
 CAF_TEST(an instance goes on if its scan is killed) {
@@ -214,14 +205,14 @@ CAF_TEST(an instance goes on if its scan is killed) {
   CAF_CHECK_EQUAL(cluster.values("out"), key_by_key({"a", "b"}));
 }
 
-CAF_TEST(a scan ends with its instance and the next one keeps the order) {
+CAF_TEST(a scan behind an open transaction holds no record and ends with its instance) {
   backlog_cluster cluster;
   auto silence = script_actor("silence", {"in"}, {"out"}, silence_script);
   add_two_silences(cluster, {"a", "b"});
   const auto& access = cluster.client().access();
   const auto other =
       client::spawn_transactional_producer(access.system(), access, {.topic = "in"}, {"other", 5 * minute_ms}).value();
-  caf::anon_send(other, client::send_records{0, {client::make_record("c", "{}")}}); // the scan waits for its commit
+  caf::anon_send(other, client::send_records{0, {client::make_record("c", "{}")}}); // it stays open
   CAF_REQUIRE(client::ask<client::producer_flushed>(access, other, client::flush_producer{}));
   cluster.define(silence);
   const auto scan = next_scan(cluster);
@@ -229,13 +220,11 @@ CAF_TEST(a scan ends with its instance and the next one keeps the order) {
   caf::actor_cast<caf::actor>(scan)->attach_functor([has_ended] { *has_ended = true; });
   cluster.advance(1s);
   CAF_CHECK(!*has_ended);
+  CAF_CHECK_EQUAL(cluster.values("out"), key_by_key({"a", "b"}));
   ++silence.restart_epoch;
   cluster.define(silence);
   cluster.advance(2s);
   CAF_CHECK(*has_ended);
-  CAF_REQUIRE(client::ask<client::transaction_result>(access, other, client::commit_transaction{}));
-  cluster.settle();
-  CAF_CHECK_EQUAL(cluster.values("out"), in_live_order({"a", "b"}));
   caf::anon_send_exit(other, caf::exit_reason::user_shutdown);
 }
 

@@ -40,7 +40,7 @@ inline std::chrono::milliseconds parse_span(std::string_view text) {
   return std::chrono::milliseconds{*number * unit->second};
 }
 
-/// A span from the origin, "now", or "now+" and a span.
+/// A span from the origin, "now", or "now+" and a span, which may be negative.
 inline std::int64_t parse_time_ms(std::string_view text, std::int64_t now_ms) {
   if (text == "now")
     return now_ms;
@@ -54,8 +54,10 @@ inline std::string format_time(std::int64_t time_ms, std::int64_t now_ms) {
   constexpr std::int64_t day_ms = 86'400'000;
   constexpr std::int64_t ten_minutes_ms = 600'000;
   if (std::abs(time_ms - now_ms) < day_ms) {
-    const auto minutes = (time_ms - now_ms + ten_minutes_ms / 2) / ten_minutes_ms * 10;
-    return minutes == 0 ? "now" : "now+" + std::to_string(minutes) + "min";
+    const auto minutes = (std::abs(time_ms - now_ms) + ten_minutes_ms / 2) / ten_minutes_ms * 10;
+    if (minutes == 0)
+      return "now";
+    return (time_ms > now_ms ? "now+" : "now-") + std::to_string(minutes) + "min";
   }
   const auto span_ms = time_ms - scenario_origin_ms;
   if (span_ms > 0 && span_ms % day_ms == 0)
@@ -138,6 +140,11 @@ struct source_probe {
   }
 };
 
+/// Sends nothing, and reports no progress.
+struct silent_source {
+  static void start(context& /*in*/) {}
+};
+
 inline application probe_types() {
   auto service = [](const std::string& argument, const attempt& current) {
     if (argument == "fail")
@@ -152,7 +159,8 @@ inline application probe_types() {
       .add<timed_probe>("timed_probe")
       .add<keyed_probe>("keyed_probe")
       .add_entity<entity_probe>("entity_probe")
-      .add<source_probe>("source_probe");
+      .add<source_probe>("source_probe")
+      .add<silent_source>("silent_source");
 }
 
 } // namespace troupe::test

@@ -18,7 +18,7 @@
 //     expect warning ACTOR TEXT          a part of its last error
 //     expect late ACTOR COUNT
 //     expect records TOPIC [VALUE...]    those since the last such line; of a JSON value, its count
-//     expect wait ACTOR ok|TEXT          runs `troupe actor wait` for at most 30 s; a part of its error
+//     expect wait ACTOR ok|TEXT          runs `troupe actor wait` for at most 30 s; a part of its error or note
 // clang-format on
 //
 // probe.hpp describes the times, the values and the actor types.
@@ -181,8 +181,11 @@ private:
     if (what == "records")
       return new_records(subject);
     if (what == "wait") {
-      const auto done = application_support::await_actors(admin_, {subject}, 30'000);
-      return done ? "ok" : done.error().detail;
+      std::string outcome = "ok";
+      const auto done = application_support::await_actors(
+          admin_, {subject}, 30'000,
+          {.awaits_newer_record = [&](const std::string&) { outcome = "it awaits a newer record"; }});
+      return done ? outcome : done.error().detail;
     }
     const auto instances = cluster_.instances(subject);
     if (what == "watermark")

@@ -314,13 +314,14 @@ CAF_TEST(dropped late records are reported until a restart of the actor) {
   CAF_CHECK_EQUAL(dropped(), 0U);
 }
 
-CAF_TEST(a source that is gone holds windows for a minute) {
+CAF_TEST(a source that is gone holds windows until it is deleted) {
   counter cluster{false};
   cluster.define({.name = "source", .type = "tested", .outputs = {"in"}, .options = {{"is_source", "true"}}});
   cluster.place();
   cluster.put({0, 70});
-  CAF_CHECK_EQUAL(cluster.counts_after(55s), "");
-  CAF_CHECK_EQUAL(cluster.counts_after(10s), "1 ");
+  CAF_CHECK_EQUAL(cluster.counts_after(120s), "");
+  CAF_REQUIRE(admin_requests::delete_actor(cluster.admin, "source"));
+  CAF_CHECK_EQUAL(cluster.counts_after(5s), "1 ");
 }
 
 CAF_TEST(actors in a cycle do not wait for each other) {
@@ -338,7 +339,7 @@ CAF_TEST(actors in a cycle do not wait for each other) {
   CAF_CHECK_EQUAL(cluster.counts_after(1s), "1 1 1 ");
 }
 
-CAF_TEST(a backlog with more windows than the stores hold closes the oldest) {
+CAF_TEST(a backlog with more windows than the stores hold continues on disk) {
   counter cluster{true};
   std::vector<std::int64_t> seconds;
   for (std::int64_t minute = 0; minute <= 200; ++minute)

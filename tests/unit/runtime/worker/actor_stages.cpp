@@ -67,12 +67,11 @@ CAF_TEST(nothing has passed an actor whose commits are unknown) {
   CAF_CHECK_EQUAL(stages_of(actor, listed).size(), stages_of(committed(5), listed).size());
 }
 
-CAF_TEST(a source counts until it has reached the present and a paused one has no deadline) {
+CAF_TEST(a source counts until it has reached the present) {
   for (const auto reached : {now_ms - 1, now_ms}) {
     actor_view source{.name = "a", .commits = client::offset_map{}, .is_paused = true};
     (*source.commits)[{"a-changelog", partition_id{0}}].metadata =
         to_metadata(input_mark{.time = {.source_reached = wall_instant{reached}}});
     CAF_CHECK_EQUAL(obstacle(source).has_value(), reached < now_ms);
-    CAF_CHECK(!stages_of(source, listed).front().gauges.begin()->second.has_deadline);
   }
 }

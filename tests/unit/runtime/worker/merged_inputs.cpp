@@ -42,15 +42,26 @@ CAF_TEST(records go by timestamp and wait for an input that may have earlier one
   CAF_CHECK(!merger.due_at());
 }
 
-CAF_TEST(a silent input is awaited once and only for a while) {
+CAF_TEST(a silent input is awaited without limit) {
   intake merger{test::merging({table, stream})};
   merger.add(batch_at(stream, 0, {1}));
   CAF_CHECK_EQUAL(drain(merger, 5), "");
-  CAF_CHECK(merger.due_at() == steady_instant{5} + merge_patience_ms);
-  CAF_CHECK_EQUAL(drain(merger, 5 + merge_patience_ms), "s1 ");
+  CAF_CHECK_EQUAL(drain(merger, 86'400'000), "");
+  CAF_CHECK(!merger.due_at() && !merger.has_overdue());
+}
+
+CAF_TEST(with a limit a silent input is awaited once and only for a while) {
+  constexpr std::int64_t max_wait_ms = 3'000;
+  auto settings = test::merging({table, stream});
+  settings.max_wait_ms = max_wait_ms;
+  intake merger{settings};
+  merger.add(batch_at(stream, 0, {1}));
+  CAF_CHECK_EQUAL(drain(merger, 5), "");
+  CAF_CHECK(merger.due_at() == steady_instant{5} + max_wait_ms);
+  CAF_CHECK_EQUAL(drain(merger, 5 + max_wait_ms), "s1 ");
   CAF_CHECK(merger.take_overdue() == std::vector{table});
   merger.add(batch_at(stream, 1, {2}));
-  CAF_CHECK_EQUAL(drain(merger, 6 + merge_patience_ms), "s2 ");
+  CAF_CHECK_EQUAL(drain(merger, 6 + max_wait_ms), "s2 ");
 }
 
 CAF_TEST(an input that is ahead is paused) {

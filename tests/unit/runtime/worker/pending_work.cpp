@@ -22,10 +22,6 @@ struct instance {
     CAF_REQUIRE(stores.table(call_retry_table).set(row_key, encode_call({.failed_attempts = attempts})));
   }
 
-  std::int64_t oldest_attempt_ms(std::int64_t now_ms) {
-    return oldest_attempt(times, wall_instant{now_ms}).value().value();
-  }
-
   state_store stores{1 << 20};
   time_tables times{stores};
   random_source random{1};
@@ -36,15 +32,11 @@ struct instance {
 
 CAF_TEST_FIXTURE_SCOPE(held_work, instance)
 
-CAF_TEST(a call holds later actors until it is both old and failing) {
-  const auto first = calls("ada", 1'000);
-  calls("ada", 2'000);
+CAF_TEST(a call holds later actors however often it has failed) {
+  CAF_CHECK(!oldest_attempt(times));
+  fails(calls("ada", 1'000), 1'000);
   calls("bob", 3'000);
-  fails(first, failing_call_attempts - 1);
-  CAF_CHECK_EQUAL(oldest_attempt_ms(2 * failing_work_patience_ms), 1'000);
-  fails(first, failing_call_attempts);
-  CAF_CHECK_EQUAL(oldest_attempt_ms(failing_work_patience_ms + 999), 1'000);
-  CAF_CHECK_EQUAL(oldest_attempt_ms(2 * failing_work_patience_ms), 3'000);
+  CAF_CHECK(oldest_attempt(times) == wall_instant{1'000});
 }
 
 CAF_TEST(a timer counts from its lead before it is due) {
@@ -57,7 +49,7 @@ CAF_TEST(a shorter row of an earlier release decodes with defaults) {
   const wall_bound settled{wall_instant{7}};
   const auto row = encode_pending_work({.now = wall_instant{1}, .is_shared = true, .settled = settled});
   CAF_CHECK(decode_pending_work(row).settled == settled);
-  const auto earlier = decode_pending_work(row.substr(0, row.size() - time_bytes));
+  const auto earlier = decode_pending_work(row.substr(0, row.size() - 2 * time_bytes));
   CAF_CHECK(earlier.now == wall_instant{1} && earlier.is_shared && earlier.settled.is_unlimited());
 }
 
@@ -68,10 +60,10 @@ CAF_TEST(a row has the numbers that earlier releases read) {
       append_time(row, number);
     return row;
   };
-  CAF_CHECK(encode_pending_work({}) == row_of({0, INT64_MAX, INT64_MAX, 0, INT64_MAX, INT64_MAX, 0, INT64_MAX}));
+  CAF_CHECK(encode_pending_work({}) == row_of({0, INT64_MAX, INT64_MAX, 0, INT64_MAX, INT64_MAX, 0, INT64_MAX, 0}));
   CAF_CHECK(encode_pending_work({.source_reached = wall_bound{}, .open_from = event_epoch, .settled = wall_bound{}})
-            == row_of({0, 0, INT64_MAX, 0, 0, INT64_MAX, 0, 0}));
-  const auto row = row_of({2, 3, 4, 5, 6, 7, 1, 9});
+            == row_of({0, 0, INT64_MAX, 0, 0, INT64_MAX, 0, 0, 0}));
+  const auto row = row_of({2, 3, 4, 5, 6, 7, 1, 9, 1});
   const auto work = decode_pending_work(row);
   CAF_CHECK(work.source_reached.until() == wall_instant{3} && work.held_since == wall_instant{4});
   CAF_CHECK(work.latest == event_instant{5} && work.open_from == event_instant{6} && work.idle_due == wall_instant{7});

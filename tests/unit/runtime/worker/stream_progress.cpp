@@ -29,7 +29,7 @@ struct lone_instance {
     return core.reached();
   }
 
-  stream_progress core{{first}, forwarded.topic};
+  stream_progress core{{.own = {first}, .repartition_topic = forwarded.topic}};
 };
 
 input_survey shared(const progress_gauge& other, std::int64_t forwarded_end) {
@@ -39,16 +39,19 @@ input_survey shared(const progress_gauge& other, std::int64_t forwarded_end) {
 
 } // namespace
 
-CAF_TEST(only timers stop waiting for a blocked or unavailable partition) {
+CAF_TEST(timers wait for a blocked or unavailable partition unless a limit is set) {
   for (const auto& found : {ending(9), progress_gauge{}}) {
-    lone_instance one;
+    lone_instance patient;
+    lone_instance one{stream_progress{{.own = {first}, .repartition_topic = forwarded.topic, .max_wait_ms = 60'000}}};
+    for (std::int64_t now_ms = 0; now_ms <= 900'000; now_ms += 5'000)
+      CAF_CHECK(patient.at(now_ms, 2, found).handled.covers_nothing());
     one.at(0, 1, found);
     one.at(70'000, 2, found);
     one.at(71'000, 2, found);
-    CAF_CHECK(one.at(129'999, 2, found).timers.covers_nothing());
-    const auto stalled = one.at(130'000, 2, found);
-    CAF_CHECK(stalled.timers == until(130'000) && stalled.handled.covers_nothing());
-    CAF_CHECK(one.at(130'001, 3, found).timers.covers_nothing());
+    CAF_CHECK(one.at(129'999, 2, found).handled.covers_nothing());
+    CAF_CHECK(one.at(130'000, 2, found).handled == until(130'000));
+    CAF_CHECK_EQUAL(one.core.take_warnings().size(), 1U);
+    CAF_CHECK(one.at(130'001, 3, found).handled.covers_nothing());
     CAF_CHECK(one.at(130'002, 9, ending(9)).handled == until(130'002));
   }
 }
@@ -57,10 +60,10 @@ CAF_TEST(timers wait for an open transaction and for a partition that awaits its
   lone_instance behind_transaction;
   lone_instance busy;
   for (std::int64_t now_ms = 0; now_ms <= 900'000; now_ms += 5'000) {
-    CAF_CHECK(behind_transaction.at(now_ms, 2, ending(9, 2)).timers.covers_nothing());
-    CAF_CHECK(busy.at(now_ms, 2, ending(9), now_ms).timers.covers_nothing());
+    CAF_CHECK(behind_transaction.at(now_ms, 2, ending(9, 2)).handled.covers_nothing());
+    CAF_CHECK(busy.at(now_ms, 2, ending(9), now_ms).handled.covers_nothing());
   }
-  CAF_CHECK(behind_transaction.at(900'001, 2, ending(10, 10)).timers.covers_nothing());
+  CAF_CHECK(behind_transaction.at(900'001, 2, ending(10, 10)).handled.covers_nothing());
 }
 
 CAF_TEST(time moves on for an instance that never catches up) {
@@ -71,11 +74,11 @@ CAF_TEST(time moves on for an instance that never catches up) {
 }
 
 CAF_TEST(a round waits for the other instances and then for what they have forwarded) {
-  stream_progress core{{first, forwarded}, forwarded.topic};
+  stream_progress core{{.own = {first, forwarded}, .repartition_topic = forwarded.topic}};
   auto start = event_round(10, true, 90);
   start.records = intake_round{{}, true};
   CAF_CHECK(!core.add(start, shared({9, 8}, 0), {}, steady_instant{10}));
-  CAF_CHECK_EQUAL(core.waits_for().value().name, "in-1");
+  CAF_CHECK_EQUAL(core.intake_obstacle().value().name, "in-1");
   CAF_CHECK(core.add(event_round(20, true, 95), shared({12, 9}, 3), {}, steady_instant{20}));
   CAF_CHECK(core.ends().at(forwarded) == offset{3});
   CAF_CHECK(core.reached().handled.covers_nothing() && !core.reached().latest);
@@ -84,10 +87,10 @@ CAF_TEST(a round waits for the other instances and then for what they have forwa
 }
 
 CAF_TEST(only event time waits for the upstream) {
-  stream_progress core{{first}, forwarded.topic};
+  stream_progress core{{.own = {first}, .repartition_topic = forwarded.topic}};
   auto survey = shared({0, 0}, 0);
   survey.upstream = {{progress_stage{progress_stage::kind::upstream, "parser", {{second, {5, 4}}}}}};
   core.add(event_round(10, false, 90), survey, {}, steady_instant{10});
-  CAF_CHECK(core.reached().timers == until(10) && !core.reached().latest);
-  CAF_CHECK_EQUAL(core.waits_for().value().name, "actor 'parser'");
+  CAF_CHECK(core.reached().handled == until(10) && !core.reached().latest);
+  CAF_CHECK_EQUAL(core.event_obstacle().value().name, "actor 'parser'");
 }

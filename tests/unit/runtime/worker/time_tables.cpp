@@ -21,7 +21,7 @@ struct timed_store {
   watermark event_time{times};
 
   void observe(std::int64_t time_ms) {
-    event_time.observe({event_instant{time_ms}}, now, [] { return std::optional<event_instant>{}; });
+    event_time.advance({event_instant{time_ms}}, now, [] { return std::optional<event_instant>{}; });
   }
 
   texts scan(key_order order) {
@@ -120,16 +120,16 @@ CAF_TEST(an idle watermark follows the clock as far as the next timer) {
   CAF_REQUIRE(event_time.begin(event_instant{1'000}, now));
   CAF_REQUIRE(times.schedule({"near"}, event_instant{1'010}));
   CAF_REQUIRE(times.schedule({"far"}, event_instant{1'500}));
-  event_time.start({}, false, wall_instant{0});
+  event_time.start({}, false, now);
   observe(1'000);
-  event_time.end_step(wall_instant{50});
+  event_time.end_step(now + 50);
   CAF_CHECK(!event_time.idle_due());
   CAF_REQUIRE(times.set_idle("w", 100));
-  event_time.catch_up(wall_instant{149}, wall_instant{149});
+  event_time.catch_up(now + 149, now + 149);
   CAF_CHECK_EQUAL(take_due(std::nullopt), texts{});
-  event_time.catch_up(wall_instant{150}, wall_instant{150});
+  event_time.catch_up(now + 150, now + 150);
   CAF_CHECK_EQUAL(take_due(std::nullopt), texts{"near"});
-  CAF_CHECK(times.watermark() == event_instant{1'010} && event_time.idle_due() == wall_instant{550});
+  CAF_CHECK(times.watermark() == event_instant{1'010} && event_time.idle_due() == now + 550);
 }
 
 CAF_TEST(put replaces an expiry time and set keeps it) {

@@ -30,7 +30,7 @@ struct instance {
   std::int64_t mark() { return times.watermark().value_or(event_epoch) - start; }
 
   void reads(std::int64_t time_ms, std::optional<std::int64_t> next_ms = {}) {
-    core.observe({start + time_ms}, seen.now, [&] { return next_ms ? std::optional{start + *next_ms} : std::nullopt; });
+    core.advance({start + time_ms}, seen.now, [&] { return next_ms ? std::optional{start + *next_ms} : std::nullopt; });
     core.end_step(seen.now);
   }
 
@@ -63,19 +63,20 @@ struct instance {
 CAF_TEST(records move it only while they come in the order in which they have entered) {
   instance one;
   one.reads(5);
-  CAF_CHECK(one.core.mode() == watermark::movement::by_records && one.mark() == 5);
-  for (const auto cause : {&watermark_surroundings::has_upstream, &watermark_surroundings::has_gap}) {
+  CAF_CHECK_EQUAL(one.mark(), 5);
+  for (auto* cause : {&one.seen.upstream.has_actor, &one.seen.has_gap}) {
     const auto before = one.mark();
-    one.seen.*cause = true;
+    *cause = true;
     one.core.update(one.reached, one.seen);
     one.reads(before + 10);
-    CAF_CHECK(one.core.mode() == watermark::movement::by_rounds && one.mark() == before);
+    CAF_CHECK_EQUAL(one.mark(), before);
     CAF_CHECK(one.core.update(one.reached, one.seen).is_wanted);
     one.ends_round();
     CAF_CHECK(one.mark() == before + 10 && !one.request.is_wanted);
-    one.seen.*cause = false;
+    *cause = false;
     one.core.update(one.reached, one.seen);
-    CAF_CHECK(one.core.mode() == watermark::movement::by_records);
+    one.reads(before + 11);
+    CAF_CHECK_EQUAL(one.mark(), before + 11);
   }
 }
 
@@ -99,7 +100,7 @@ CAF_TEST(after a round it is at the latest time in whatever order the records ca
 }
 
 CAF_TEST(a round stops at the open window of an earlier actor) {
-  instance one{{.has_time_of = true}, {.has_upstream = true}};
+  instance one{{.has_time_of = true}, {.upstream = {.has_actor = true}}};
   one.has_timer(60);
   one.reads(100);
   one.reached.open = {{start + 50, "earlier"}};
@@ -130,24 +131,47 @@ CAF_TEST(a lone leap closes what is due and makes no later record late) {
   one.has_timer(2 * month_ms);
   one.reads(month_ms);
   CAF_CHECK_EQUAL(one.ends_round(999), "");
-  CAF_CHECK(one.core.settled().covers_nothing());
+  CAF_CHECK(one.core.report_and_settle(one.seen.now).settled.covers_nothing());
   CAF_CHECK_EQUAL(one.ends_round(1), "10 ");
-  CAF_CHECK(one.mark() == 10 && one.core.has_news() && one.core.marks().lone_while == start);
+  CAF_CHECK(one.mark() == 10 && one.request.has_news && one.core.marks().lone_while == start);
   one.has_timer(30);
   one.reads(20);
   CAF_CHECK_EQUAL(one.ends_round(5'000), "");
   CAF_CHECK(one.mark() == 20 && !one.core.marks().leap);
 }
 
-CAF_TEST(full stores close the oldest windows without a round) {
-  instance one{{.closes_in_rounds = true, .store_limit_bytes = 1'000}};
-  for (std::int64_t time_ms = 1; one.stores.size_bytes() < 750; ++time_ms) {
-    one.reads(time_ms);
-    CAF_CHECK(one.mark() == 0 && !one.core.take_relief());
-    one.has_timer(time_ms);
+CAF_TEST(a fast clock moves it only by rounds and as far as the clock) {
+  for (const auto in_rounds : {false, true}) {
+    instance one{{.closes_in_rounds = in_rounds}};
+    auto clock_ms = [&] { return as_event_time(one.seen.now) - start; };
+    one.reads(clock_ms() - 1, clock_ms());
+    one.ends_round(1'000);
+    one.ends_round();
+    const auto before = one.mark();
+    const auto fast_ms = clock_ms() + 600'000;
+    one.reads(fast_ms);
+    CAF_CHECK_EQUAL(one.mark(), before);
+    one.ends_round();
+    CAF_CHECK(one.mark() == clock_ms() && one.request.is_wanted);
+    one.ends_round(700'000);
+    CAF_CHECK(one.mark() == fast_ms && !one.request.is_wanted);
   }
-  one.reads(100);
-  CAF_CHECK(one.mark() == 1 && one.core.take_relief());
+}
+
+CAF_TEST(input is live while its latest record enters within a minute of the end of its window) {
+  const wall_instant now{start.value()};
+  auto record = [](std::int64_t age_ms, wall_instant timestamp) {
+    return windowed_record{start - age_ms, start - age_ms + 1'000, timestamp};
+  };
+  CAF_CHECK(live_input{}.add(record(61'000, now), false, event_epoch, now));
+  CAF_CHECK(!live_input{}.add(record(61'001, now), false, event_epoch, now));
+  // An old timestamp is that of an import, unless the input was live.
+  CAF_CHECK(!live_input{}.add(record(600'000, now - 600'000), false, event_epoch, now));
+  CAF_CHECK(live_input{}.add(record(600'000, now - 600'000), true, event_epoch, now));
+  CAF_CHECK(!live_input{}.add(record(600'000, now), true, start - month_ms, now));
+  live_input with_straggler;
+  CAF_CHECK(with_straggler.add(record(0, now), false, event_epoch, now));
+  CAF_CHECK(with_straggler.add(record(600'000, now), true, event_epoch, now));
 }
 
 CAF_TEST(a broken invariant throws instead of ending the process) {
@@ -161,7 +185,7 @@ CAF_TEST(a broken invariant throws instead of ending the process) {
   CAF_CHECK(why.starts_with("the watermark is started before it moves"));
 }
 
-CAF_TEST(a time ahead of the clock moves nothing) {
+CAF_TEST(a time far ahead of the clock moves nothing) {
   instance one;
   one.reads(13 * month_ms, 13 * month_ms);
   one.ends_round(5'000);
