@@ -586,7 +586,8 @@ private:
   output_writer writer_;
   std::shared_ptr<input_marks> marks_ = std::make_shared<input_marks>(); ///< constant once the handler runs
   std::shared_ptr<intake> intake_ = make_intake(settings_);
-  stream_machine machine_{step_settings_of(handler_settings_of(settings_)), {.is_job = !actor_.node, .lanes = intake_}};
+  stream_machine machine_{step_settings_of(handler_settings_of(settings_)),
+                          {.is_job = !actor_.node, .lanes = intake_, .gapless_topics = actor_.gapless_topics()}};
   progress_tracker progress_{
       self_, settings_, intake_.get(), {machine_.positions(), [this] { advance(); }, [this] { machine_.publish(); }}};
   step_driver driver_{self_,    children_,
