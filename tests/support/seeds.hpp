@@ -17,6 +17,12 @@ inline std::uint64_t seeds_wanted(std::uint64_t otherwise) {
   return wanted ? std::strtoull(wanted, nullptr, 10) : otherwise;
 }
 
+/// TROUPE_FIRST_SEED in the environment skips the seeds before it.
+inline std::uint64_t first_seed() {
+  const auto* first = std::getenv("TROUPE_FIRST_SEED");
+  return first != nullptr ? std::strtoull(first, nullptr, 10) : 1;
+}
+
 /// While it lives, a CHECK that fails ends the process with a line that says in which seed.
 class seed_watch {
 public:

@@ -20,10 +20,13 @@ public:
     require(cluster_.admin.create_topic({.name = "names", .partitions = 2}).has_value(), "cannot create a topic");
     cluster_.write("names", {{"0", "ada"}, {"1", "bob"}, {"2", "cy"}});
     cluster_.place([seed](auto& actor) {
-      actor.guarantee = actor_guarantee::exactly_once;
+      actor.guarantee = {}; // the default
       actor.outputs = {"out", "dead"};
       actor.tables = {"names"};
-      actor.store = seed % 2 == 1 ? actor_store::disk : actor_store::memory;
+      if (seed % 2 == 1)
+        actor.store = actor_store::disk;
+      else if (seed / 4 % 2 == 1) // the state moves to disk
+        actor.store_max_bytes = 2'000;
       actor.standbys = static_cast<std::int64_t>(seed / 2 % 2);
       actor.commit_interval_ms = 1'000;
     });
@@ -151,7 +154,7 @@ private:
 } // namespace
 
 CAF_TEST(every window and timer and join and ask takes effect once through random faults) {
-  for (std::uint64_t seed = 1; seed <= seeds_wanted(4); ++seed) {
+  for (auto seed = first_seed(); seed <= seeds_wanted(4); ++seed) {
     ledger_run run{seed};
     for (int round = 0; round < 5; ++round)
       run.round();

@@ -25,12 +25,8 @@ public:
            .log_level = std::getenv("TROUPE_TEST_LOG") != nullptr ? std::getenv("TROUPE_TEST_LOG") : "off"}) {
     for (const auto& [type, other] :
          {std::pair<std::string, std::string>{"account", "transfers"}, {"transfer", "accounts"}})
-      define({.name = type + "s",
-              .type = type,
-              .inputs = {type + "s"},
-              .outputs = {other},
-              .guarantee = actor_guarantee::exactly_once,
-              .dead_letter_topic = "dead"});
+      define(
+          {.name = type + "s", .type = type, .inputs = {type + "s"}, .outputs = {other}, .dead_letter_topic = "dead"});
   }
 
   /// The reply, or the error.

@@ -6,6 +6,7 @@
 #include <troupe/check.hpp>
 
 #include <array>
+#include <atomic>
 #include <set>
 #include <string>
 #include <thread>
@@ -40,6 +41,8 @@ public:
   }
 
   const std::string& url() const { return url_; }
+  /// Meanwhile, it refuses one body in five every time.
+  void set_degraded(bool is_degraded) { is_degraded_ = is_degraded; }
 
 private:
   void respond(int client) {
@@ -51,7 +54,8 @@ private:
       request.append(buffer.data(), static_cast<std::size_t>(size));
     }
     const auto body = request.substr(request.rfind('{'));
-    const std::string status = crc32c(body) % 5 == 0 && refused_.insert(body).second ? "503" : "200";
+    const auto is_refused = crc32c(body) % 5 == 0 && (refused_.insert(body).second || is_degraded_);
+    const std::string status = is_refused ? "503" : "200";
     const auto response = "HTTP/1.1 " + status + " \r\nConnection: close\r\nContent-Length: "
                           + std::to_string(body.size()) + "\r\n\r\n" + body;
     ::send(client, response.data(), response.size(), MSG_NOSIGNAL);
@@ -60,6 +64,7 @@ private:
   int listener_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   std::string url_;
   std::set<std::string> refused_;
+  std::atomic<bool> is_degraded_ = false;
   std::thread thread_;
 };
 

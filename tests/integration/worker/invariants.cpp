@@ -23,7 +23,8 @@ public:
         is_copy_(seed % 5 == 4) {
     cluster_.place([&](auto& actor) {
       actor.type = is_copy_ ? "copy" : "tested";
-      actor.guarantee = is_exact_ ? actor_guarantee::exactly_once : actor_guarantee::at_least_once;
+      if (is_exact_)
+        actor.guarantee = {}; // the default
       actor.placement = static_cast<actor_placement>(seed % 3);
     });
     producer writer{cluster_.client()};
@@ -113,11 +114,9 @@ private:
 
 } // namespace
 
-// TROUPE_SEEDS sets the last seed, and TROUPE_FIRST_SEED the first.
 CAF_TEST(under faults every input is handled and nothing goes back) {
   seed_watch watch;
-  const auto* first = std::getenv("TROUPE_FIRST_SEED");
-  for (auto seed = codec<std::uint64_t>::decode(first ? first : "1"); seed <= seeds_wanted(15); ++seed) {
+  for (auto seed = first_seed(); seed <= seeds_wanted(15); ++seed) {
     watch.begins(seed);
     const faulty_run run{seed};
   }

@@ -7,12 +7,10 @@
 #include "actors/operations/actor/actor_replay.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/random.hpp"
+#include "tests/integration/worker/recorded_cluster.hpp"
 #include "tests/integration/worker/sequential_model.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/seeds.hpp"
-
-#include <troupe/blocking.hpp>
-#include <troupe/transactional_producer.hpp>
 
 using namespace troupe;
 using namespace troupe::test;
@@ -46,14 +44,6 @@ features draw_features(random_source& random) {
   return drawn;
 }
 
-template <class T>
-T must(result<T> outcome) {
-  if (!outcome)
-    throw std::runtime_error{outcome.error().message()};
-  if constexpr (!std::is_void_v<T>)
-    return std::move(*outcome);
-}
-
 class model_run {
 public:
   explicit model_run(std::uint64_t seed)
@@ -65,18 +55,17 @@ public:
          + encoded(world.drawn.idle_ms) + ", lag " + encoded(lag_ms_)
          + (has_other_partitioner_ ? ", another partitioner" : ""));
   }
-  ~model_run() {
-    if (transaction_)
-      caf::anon_send_exit(transaction_, caf::exit_reason::kill);
-  }
 
   /// Returns the differences from the model.
   std::string run() {
     cluster_.place([this](auto& actor) {
-      actor.guarantee = actor_guarantee::exactly_once;
+      actor.guarantee = {}; // the default
       actor.dead_letter_topic = "dead";
       actor.restart_backoff_max_ms = 1'000;
-      actor.store = random_.one_in(4) ? metadata::actor_store::disk : metadata::actor_store::memory;
+      if (const auto store = random_.below(4); store == 0)
+        actor.store = metadata::actor_store::disk;
+      else if (store == 1) // the state moves to disk
+        actor.store_max_bytes = 4'000;
     });
     if (!cluster_.reaches(instance_state::running, static_cast<std::size_t>(partitions_)))
       return "the actor does not start";
@@ -181,7 +170,7 @@ private:
 
   void hold_up() {
     if (random_.one_in(3))
-      open_transaction();
+      begin_transaction();
     if (is_paused_ = random_.one_in(3); is_paused_) {
       note("pause");
       control(admin_requests::actor_control::pause);
@@ -195,39 +184,27 @@ private:
     is_held_up_ = transaction_ || is_paused_ || world.trouble != outage::none;
   }
 
-  void open_transaction() {
-    const auto& access = cluster_.client().access();
-    transaction_ =
-        must(client::spawn_transactional_producer(access.system(), access, {.topic = "in"}, {"other", 120'000}));
-    tell_transaction(client::init_transactions{});
+  void begin_transaction() {
+    transaction_.emplace(cluster_.client(), "in");
     will_commit_ = random_.one_in(2);
     const auto key = any_key();
     const instruction what{"plain", ++last_id_};
     note(key + " " + what.text() + " in a transaction that " + (will_commit_ ? "commits" : "aborts"));
-    auto record = client::make_record(key, what.text());
-    record.timestamp = timestamp_ms{wall_ms() - lag_ms_};
-    record.partition = partition_id{partition_for(key)};
-    caf::anon_send(transaction_, client::send_records{0, {record}});
-    must(client::ask<client::producer_flushed>(access, transaction_, client::flush_producer{}));
+    transaction_->write(
+        {.key = key, .value = what.text(), .timestamp = wall_ms() - lag_ms_, .partition = partition_for(key)});
     if (will_commit_)
       model_.apply(key, what, {});
-  }
-
-  template <class Request>
-  void tell_transaction(const Request& request) {
-    const auto ended = must(client::ask<client::transaction_result>(cluster_.client().access(), transaction_, request));
-    if (ended.what != errc::none)
-      throw std::runtime_error{ended.what.message()};
   }
 
   void release() {
     note("release");
     world.trouble = outage::none;
     is_held_up_ = false;
-    if (transaction_) {
-      will_commit_ ? tell_transaction(client::commit_transaction{}) : tell_transaction(client::abort_transaction{});
-      caf::anon_send(std::exchange(transaction_, {}), client::close_producer{});
-    }
+    if (transaction_ && will_commit_)
+      transaction_->commit();
+    else if (transaction_)
+      transaction_->abort();
+    transaction_.reset();
     if (std::exchange(is_paused_, false))
       control(admin_requests::actor_control::resume);
   }
@@ -346,7 +323,7 @@ private:
   sequential_model model_{lag_ms_};
   shop cluster_;
   producer writer_{cluster_.client()};
-  client::transactional_producer_actor transaction_;
+  std::optional<open_transaction> transaction_;
   std::string name_ = "a";
   std::string story_;
   std::int64_t last_id_ = 0;
@@ -361,11 +338,9 @@ private:
 
 } // namespace
 
-// TROUPE_SEEDS sets the last seed, and TROUPE_FIRST_SEED the first.
 CAF_TEST(no disturbance changes what an entity does) {
   seed_watch watch;
-  const auto* first = std::getenv("TROUPE_FIRST_SEED");
-  for (auto seed = codec<std::uint64_t>::decode(first != nullptr ? first : "1"); seed <= seeds_wanted(10); ++seed) {
+  for (auto seed = first_seed(); seed <= seeds_wanted(10); ++seed) {
     watch.begins(seed);
     model_run one{seed};
     std::string found;

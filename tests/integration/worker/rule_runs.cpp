@@ -92,7 +92,11 @@ public:
   late_run(const char* kind, std::uint64_t seed)
       : name_("seed " + encoded(seed) + ": " + kind), type_(booking_as(kind)), random_(seed),
         cluster_({type_, "{count = 3}", 2, seed}), scatters_(type_.traits().is_entity && seed % 4 < 2) {
-    cluster_.place([](auto& actor) { actor.guarantee = actor_guarantee::exactly_once; });
+    cluster_.place([seed](auto& actor) {
+      actor.guarantee = {}; // the default
+      if (seed % 3 == 0)    // the state moves to disk
+        actor.store_max_bytes = 4'000;
+    });
     CAF_REQUIRE(cluster_.reaches(instance_state::running, 2));
     cluster_.write("dead", {{"", ""}});
     time_ms_ = cluster_.records("dead").at(0).timestamp() - 3'000'000;
@@ -187,7 +191,7 @@ private:
 
 CAF_TEST(being late changes no result) {
   seed_watch watch;
-  for (std::uint64_t seed = 1; seed <= seeds_wanted(2); ++seed)
+  for (auto seed = first_seed(); seed <= seeds_wanted(3); ++seed)
     for (const auto* kind : booking_kinds) {
       watch.begins(seed);
       const late_run run{kind, seed};

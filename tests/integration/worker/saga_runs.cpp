@@ -221,11 +221,9 @@ private:
 
 } // namespace
 
-// TROUPE_SEEDS sets the last seed, and TROUPE_FIRST_SEED the first.
 CAF_TEST(money is conserved and every request takes effect once) {
   seed_watch watch;
-  const auto* first = std::getenv("TROUPE_FIRST_SEED");
-  for (auto seed = codec<std::uint64_t>::decode(first != nullptr ? first : "1"); seed <= seeds_wanted(8); ++seed) {
+  for (auto seed = first_seed(); seed <= seeds_wanted(8); ++seed) {
     watch.begins(seed);
     const saga_run run{seed};
   }

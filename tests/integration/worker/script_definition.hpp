@@ -1,4 +1,4 @@
-// The definition of an exactly-once actor that runs a script.
+// The definition of an actor that runs a script.
 #pragma once
 
 #include <troupe/test_cluster.hpp>
@@ -12,7 +12,6 @@ inline actor_definition script_actor(std::string name, std::vector<std::string> 
                          .type = "lua",
                          .inputs = std::move(inputs),
                          .outputs = std::move(outputs),
-                         .guarantee = actor_guarantee::exactly_once,
                          .options = {{"script", text}}};
   if (text.find("state)") != std::string::npos)
     actor.options["keeps_state"] = "true";

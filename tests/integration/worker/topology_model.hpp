@@ -5,17 +5,25 @@
 #include <troupe/json_codec.hpp>
 #include <troupe/test_cluster.hpp>
 
+#include <set>
+
 namespace troupe::test::staged {
 
 struct event {
   std::int64_t id = 0;
   std::string device{};
   std::int64_t at = 0;
-  std::string verb{}; ///< beat, price, delete, wrong or end
-  int side = 0;       ///< its branch
-  int route = 0;      ///< another key, which also chooses its file
+  std::string verb{};    ///< beat, price, delete or end; with a skew, straggler, fast or wrong
+  int side = 0;          ///< its branch
+  int route = 0;         ///< another key, which also chooses its file
+  std::int64_t skew = 0; ///< how far `at` is ahead of the records around it
 };
-TROUPE_JSON(event, id, device, at, verb, side, route)
+TROUPE_JSON(event, id, device, at, verb, side, route, skew)
+
+/// A record that a run has written.
+struct entered_event : event {
+  std::int64_t clock_ms = 0; ///< when its write was acknowledged
+};
 
 constexpr std::int64_t silence_ms = 15'000;
 constexpr std::int64_t size_ms = 10'000;
@@ -25,7 +33,39 @@ constexpr std::int64_t wait_ms = 2'000;
 /// By key. Windows have keys of their own, because they may close after later records of their device.
 using results = std::map<std::string, std::vector<std::string>>;
 
-/// Reports its records, its silences and its beats in each window.
+/// Empty if there are none.
+inline std::string differences_from(results expected, results found) {
+  std::string differences;
+  for (const auto& [key, lines] : found)
+    expected.try_emplace(key);
+  for (const auto& [key, lines] : expected)
+    if (const auto [seen, wanted] = std::ranges::mismatch(found[key], lines); found[key] != lines)
+      differences += "\n  " + key + " sent " + (seen == found[key].end() ? "nothing" : *seen) + " instead of "
+                     + (wanted == lines.end() ? "nothing" : *wanted);
+  return differences;
+}
+
+struct closing_rule {
+  std::int64_t window_ms = 0;
+  std::int64_t grace_ms = 0;
+  bool has_idle = false; ///< the default one, which applies because the records are current
+};
+
+/// The records whose windows may have closed when they entered. Only an earlier record closes a window, or idleness
+/// while the records are current, and neither does so ahead of the clock. A time that is a month ahead is a mistake.
+inline std::set<std::int64_t> possibly_late(const std::vector<entered_event>& events, const closing_rule& rule) {
+  std::set<std::int64_t> ids;
+  for (std::int64_t latest_ms = 0; const auto& one : events) {
+    const auto watermark_ms = rule.has_idle ? one.clock_ms : std::min(latest_ms, one.clock_ms);
+    if (one.at / rule.window_ms * rule.window_ms + rule.window_ms + rule.grace_ms <= watermark_ms)
+      ids.insert(one.id);
+    if (one.verb != "wrong")
+      latest_ms = std::max(latest_ms, one.at);
+  }
+  return ids;
+}
+
+/// Reports its records, its silences and its beats in each window. A record with a skew only counts in its window.
 struct monitor {
   windows<int> beats{
       "beats", tumbling{std::chrono::milliseconds{size_ms}}, {.grace = std::chrono::milliseconds{wait_ms}}};
@@ -35,6 +75,10 @@ struct monitor {
     if (input.header("reply-to"))
       return in.reply(records);
     const auto one = input.value<event>();
+    if (one.skew != 0) {
+      beats.update(input, in, [](int& count) { ++count; });
+      return;
+    }
     in.send("out", in.key(), one.verb + " " + encoded(one.id) + " is number " + encoded(++records));
     if (one.verb == "beat") {
       in.schedule(in.key(), event_time{one.at + silence_ms});
@@ -72,6 +116,8 @@ inline results monitored(const std::vector<event>& events, bool has_event_time) 
   };
   results sent;
   for (std::map<std::string, device> devices; const auto& one : events) {
+    if (one.skew != 0)
+      continue;
     auto& [records, silent_at, open] = devices[one.device];
     if (silent_at <= one.at)
       sent[one.device].push_back("silent at " + encoded(std::exchange(silent_at, INT64_MAX)));
@@ -91,10 +137,10 @@ inline results monitored(const std::vector<event>& events, bool has_event_time) 
 /// As SQL's GROUP BY device and window.
 inline results counted(const std::vector<event>& events, std::int64_t window_ms) {
   results sent;
-  for (std::map<std::string, int> counts; const auto& one : events)
-    if (const auto key = one.device + " " + encoded(one.at / window_ms * window_ms);
-        one.verb != "end" && one.verb != "wrong")
-      sent[key] = {encoded(++counts[key])};
+  for (std::map<std::string, int> counts; const auto& one : events) {
+    const auto key = one.device + " " + encoded(one.at / window_ms * window_ms);
+    sent[key] = {encoded(++counts[key])};
+  }
   return sent;
 }
 
