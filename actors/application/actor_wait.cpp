@@ -91,7 +91,7 @@ private:
     auto is_of_topic = [&](const auto& one) { return one.first.topic == topic; };
     if (!has_replay_topic_)
       has_replay_topic_ =
-          !actor_.dead_letter_topic.empty() && (std::ranges::any_of(*view.commits, is_of_topic) || has_owner(topic));
+          actor_.may_have_letters() && (std::ranges::any_of(*view.commits, is_of_topic) || has_owner(topic));
     if (!*has_replay_topic_)
       return {};
     client::partition_set partitions;
@@ -211,7 +211,7 @@ std::vector<std::string> with_upstream(const admin_requests::actors_by_name& act
   for (const auto& [name, actor] : actors) {
     worker::actor_graph::actor node{name, actor.inputs, actor.outputs};
     node.tables = actor.tables;
-    node.outputs.push_back(actor.dead_letter_topic);
+    node.outputs.push_back(metadata::letter_topic(actor));
     graph.add(node);
   }
   std::vector<std::string> stages;

@@ -2,6 +2,7 @@
 
 #include "actors/worker/handler/record_steps.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/actor_defaults.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
@@ -200,7 +201,7 @@ public:
 
   std::vector<message> take_sent(const std::string& output) {
     const auto& definition = state_.settings.definition;
-    if (output == definition.dead_letter_topic
+    if (output == metadata::letter_topic(definition)
         || (has_other_actors_ && std::ranges::count(definition.outputs, output) > 0))
       return std::exchange(sent_[output], {});
     if (!definition.outputs.empty() && !state_.settings.actors->input_of(output))

@@ -55,14 +55,15 @@ public:
 
   /// Only the fields that are needed after key_of(), each with its whole path as its name.
   std::optional<std::string> forwarded_value(const message& input) {
-    // A late record is passed on whole, and the retry of a request is recognized by its value.
-    if (!input.has_value() || !options_->closing.late.empty() || input.header(idempotency_header)
-        || !std::ranges::all_of(needed_, is_inside_value))
+    // The retry of a request is recognized by its value.
+    if (!input.has_value() || input.header(idempotency_header) || !std::ranges::all_of(needed_, is_inside_value))
       return std::nullopt;
     const auto releaser = current_->releaser();
     auto& record = fields_of(input);
     std::string text = "{";
     try {
+      if (may_be_late(record))
+        return std::nullopt;
       for (const auto& field : needed_)
         if (const auto* found = record.find(field)) {
           json::print_string(text.append(text.size() > 1 ? "," : ""), field.steps);
@@ -110,6 +111,12 @@ private:
   record_fields& fields_of(const message& input) {
     current_->revisit(input);
     return *current_;
+  }
+
+  /// A late record is passed on whole. The watermark of its instance is unknown here, but it never passes the clock.
+  bool may_be_late(record_fields& record) const {
+    const auto& closing = options_->closing;
+    return !closing.late.empty() || (windows_ && time_in(record) + closing.grace.count() <= context_.now());
   }
 
   bool needs_value() const {
@@ -212,6 +219,7 @@ handler_type aggregate_type() {
         traits.state_depends_on_options = true;
         traits.tuning_options = tuning_options;
         traits.has_windows = options.contains("window");
+        traits.has_late_output = options.contains("late");
         traits.windows_show_results = traits.has_windows;
         traits.ignores_event_time = !traits.has_windows;
         traits.has_time_of = options.contains("time");

@@ -33,7 +33,7 @@ public:
 
   void operator()(const message& input, context& in) const {
     const auto due_ms = std::max<std::int64_t>(start_ms(input, in), 0) + options_->after.count();
-    // Timers of the same time fire in the order of their keys. A record that is handled twice gets the same key.
+    // Timers of the same time fire in the order of their keys.
     const auto key = std::to_string(due_ms) + ' ' + std::string{input.topic()} + '-' + std::to_string(input.partition())
                      + ' ' + strings::zero_padded(std::to_string(input.offset()), 15);
     const auto copy = input.forwarded();
@@ -83,6 +83,9 @@ private:
 
   std::int64_t start_ms(const message& input, const context& in) const {
     const auto& options = *options_;
+    // The timestamp may be that of a much older cause, which an earlier actor has passed on.
+    if (options.time.empty() && options.time_header.empty())
+      return in.now();
     const auto written_ms = input.timestamp() < 0 ? in.now() : std::min(input.timestamp(), INT64_MAX / 2);
     if (const auto text = options.time_header.empty() ? std::nullopt : input.header(options.time_header)) {
       const auto time_ms = parse_time(*text, written_ms, in);
@@ -126,8 +129,6 @@ handler_type delay_type() {
   return handler_type::from([] { return delay_actor{}; }).with_traits([](handler_traits& traits, const auto& options) {
     option_reader read{options};
     traits.delays_records = true;
-    traits.delays_from_timestamp =
-        options.contains("after") && !options.contains("time") && !options.contains("time_header");
     traits.ignores_event_time = true;
     traits.is_self_contained = true;
     traits.timer_lead = std::min<std::chrono::milliseconds>(read.duration("after", {}, 0), awaited_delay_max);

@@ -169,6 +169,13 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
     for (const auto operation : {op::create, op::write, op::read})
       need_if(owner != name, {operation, on::topic, metadata::owned_topic(owner, metadata::topic_role::replay)});
   }
+  if (owner != name && target->actor.uses_failed_topic()
+      && standing_of(admin, target->actor, metadata::topic_role::failed).value_or(topic_standing{}).is_actors()) {
+    for (const auto operation : {op::read, op::alter_configs})
+      needed.push_back({operation, on::topic, metadata::letter_topic(target->actor)});
+    for (const auto operation : {op::create, op::write})
+      needed.push_back({operation, on::topic, metadata::owned_topic(owner, metadata::topic_role::failed)});
+  }
   for (const auto& input : target->actor.inputs)
     need_if(change == actor_change::rescale, {op::alter, on::topic, input});
   auto committed = target->actor.inputs;

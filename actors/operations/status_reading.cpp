@@ -12,6 +12,7 @@
 #include "actors/operations/tier_problems.hpp"
 #include "actors/operations/waiting_partitions.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
 
@@ -96,12 +97,19 @@ void check_actors(admin_client& client, cluster_status& status) {
     }
 }
 
+std::string dead_letter_advice(const metadata::actor_definition& actor) {
+  if (actor.uses_failed_topic())
+    return "they were late for their windows: raise `grace`, and dismiss them with `troupe actor replay " + actor.name
+           + " --skip`";
+  return "once their cause is fixed, run `troupe actor replay " + actor.name + "`";
+}
+
 void check_dead_letters(admin_client& client, cluster_status& status) {
   for (const auto& [name, actor] : admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{}))
     if (auto waiting = count_waiting_letters(client, actor);
         has_report(waiting, "the dead letters of actor " + name, status) && *waiting > 0)
-      status.warnings.push_back("actor " + actor.name + " has dead letters in topic '" + actor.dead_letter_topic
-                                + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
+      status.warnings.push_back("actor " + name + " has dead letters in topic '" + metadata::letter_topic(actor) + "'; "
+                                + dead_letter_advice(actor));
 }
 
 /// A partition notices deleted jobs only when a worker fetches from it. Until then, the group's start lies below the

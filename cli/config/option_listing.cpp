@@ -67,6 +67,8 @@ std::vector<config::listed_option> list_topic_options() {
 const std::map<std::string_view, std::string_view> declared_actor_defaults{
     {"retry.for.ms", "30m for a queue without max_attempts"},
     {"on.gap", "stop"},
+    {"late.records", "keep"},
+    {"wait.for.upstream", "true if it has state or tables, and another actor writes a table or one of several inputs"},
     {"guarantee", "exactly-once; at-least-once for a queue, a file_sink, and http without outputs"},
 };
 

@@ -171,8 +171,7 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   const auto waiting = status["lag"].is_null() ? fail(errc::busy, "its offsets cannot be read")
                                                : operations::count_waiting_letters(admin, *actor);
   const auto letters = waiting.value_or(0);
-  const auto is_unknown =
-      !waiting && !actor->dead_letter_topic.empty() && admin_requests::is_unavailable(waiting.error());
+  const auto is_unknown = !waiting && actor->may_have_letters() && admin_requests::is_unavailable(waiting.error());
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
   const auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
   status["problems"] = problems;

@@ -37,7 +37,7 @@ void show_deletion_plan(const streams& to, const operations::actor_deletion& pla
     to.out << verb << " group " << group << mark << '\n';
   for (const auto& topic : plan.topics)
     to.out << verb << " topic " << topic << mark << '\n';
-  to.out << "Its inputs, outputs and dead letters stay, and so do its ACLs unless grant_acls has created them."
+  to.out << "Its inputs, outputs and dead_letter_topic stay, and so do its ACLs unless grant_acls has created them."
          << std::endl;
   for (const auto& note : deletion_notes(plan))
     to.err << "note: " << note << '\n';

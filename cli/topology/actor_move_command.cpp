@@ -132,16 +132,19 @@ void warn_of_late_letters(const replay_arguments& arguments, const streams& to, 
       && !operations::replay_dead_letters(admin, arguments.name, first_only)
               .value_or(operations::replay_report{})
               .records.empty())
-    to.err << "warning: the watermark of actor " << arguments.name << " is at "
-           << operations::utc_text(timestamp_ms{watermark_ms})
-           << ". A replayed record whose window has closed is late: it goes to the `late` topic, or is dropped without "
-              "one. To count such records, run `troupe actor reset "
-           << arguments.name << "` instead\n";
+    to.err
+        << "warning: the watermark of actor " << arguments.name << " is at "
+        << operations::utc_text(timestamp_ms{watermark_ms})
+        << ". A replayed record whose window has closed is late: it goes to the `late` topic, or stays a dead letter "
+           "unless late_records is drop. To count such records, run `troupe actor reset "
+        << arguments.name << "` instead\n";
 }
 
 int replay_actor_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
   const auto only_shows = arguments.options.only_checks;
-  warn_of_late_letters(arguments, to, admin);
+  const auto skips = arguments.options.skips;
+  if (!skips)
+    warn_of_late_letters(arguments, to, admin);
   auto done = run_replay(arguments, to, admin, operations::replay_dead_letters);
   if (done && only_shows)
     done = operations::check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
@@ -150,6 +153,9 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
   for (const auto& [topic, count] : done->records)
     if (arguments.is_json)
       to.out << to_line(json{{"name", arguments.name}, {"topic", topic}, {"records", count}, {"changed", !only_shows}});
+    else if (skips)
+      to.out << "actor " << arguments.name << (only_shows ? ": would skip " : ": skipped ") << count
+             << (count == 1 ? " dead letter" : " dead letters") << " from " << topic << '\n';
     else
       to.out << "actor " << arguments.name << (only_shows ? ": would send " : ": sent ") << count
              << (count == 1 ? " dead letter" : " dead letters") << " from " << topic << " back to the actor" << '\n';
@@ -187,6 +193,8 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
       "  troupe actor replay accounts --dry-run\n", replay_actor_letters);
   replay->add_option("ACTOR", replay.arguments->name, "The name of the actor")->required();
   replay.arguments->add_to(*replay.app);
+  replay->add_flag("--skip", replay.arguments->options.skips,
+                   "Send nothing, and let no later replay send these letters. They stay in their topic");
   for (const auto& added : {rescale, rename})
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
   for (const auto& added : {rescale, rename})

@@ -33,6 +33,7 @@ struct send_queue;
 
 using metadata::actor_definition;
 using metadata::actor_guarantee;
+using metadata::actor_late_records;
 using metadata::actor_mode;
 using metadata::actor_placement;
 using metadata::actor_restart;

@@ -44,8 +44,8 @@ struct handler_traits {
   bool sends_whole_records = false;
   /// It holds records back, and sends them with the clock's time.
   bool delays_records = false;
-  /// With delays_records: the delay counts from a record's timestamp.
-  bool delays_from_timestamp = false;
+  /// Its options name an output for all its late records, so none of them becomes a dead letter.
+  bool has_late_output = false;
   /// Its outputs follow the order in which its calls end, not that of its input.
   bool sends_as_calls_end = false;
   /// It uses nothing but topics and its own state, so `troupe try` may run it.

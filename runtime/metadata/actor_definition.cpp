@@ -62,9 +62,11 @@ constexpr std::array actor_option_rows{
         commit_interval_key, "100", 1, 30'000,
         "The longest time between commits. Unless it is set, an instance also commits when it runs out of input."),
     actor_number("store.max.bytes", "268435456", 1, INT64_MAX,
-                 "The size limit of an instance's state. On disk, the default means no limit."),
-    actor_choice("store", "memory,disk",
-                 "Where an instance keeps its state. On disk, a restart reads only what is new in the changelog."),
+                 "The size at which an instance's state moves to disk. If store is memory or disk, it is a limit "
+                 "instead; on disk, the default then means no limit."),
+    actor_choice("store", "auto,memory,disk",
+                 "Where an instance keeps its state. With auto, that is in memory until it outgrows store_max_bytes. "
+                 "On disk, a restart reads only what is new in the changelog."),
     actor_number("standbys", "0", 0, 10,
                  "The number of other nodes that keep a copy of each instance's state, to take over at once."),
     actor_text("tables", "Topics whose latest value for each key every instance can look up.", option_type::list),
@@ -79,6 +81,9 @@ constexpr std::array actor_option_rows{
                  "for this long. With 0, they wait without limit."),
     actor_choice("on.gap", "continue,stop",
                  "What a stream does if input was deleted before it was read. `troupe actor skip` ends a stop."),
+    actor_choice("late.records", "drop,keep",
+                 "Whether a record that is late for its windows or its join is kept as a dead letter. Without "
+                 "dead_letter_topic, it goes to NAME-failed."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -96,7 +101,8 @@ void visit_actor_members(Actor& a, Visitor visit) {
   }(a.type, a.inputs, a.outputs, a.replies, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart,
     a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.retry_for_ms,
     a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
-    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.on_gap, a.principal, a.paused, a.restart_epoch, a.incarnation);
+    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.on_gap, a.late_records, a.principal, a.paused, a.restart_epoch,
+    a.incarnation);
 }
 
 template <class T>
@@ -171,6 +177,8 @@ result<void> check_actor_mode(const actor_definition& actor) {
     return fail(errc::invalid_config, "max.wait.ms does not apply to a queue, which keeps no order");
   if (actor.on_gap == actor_on_gap::stop)
     return fail(errc::invalid_config, "on.gap does not apply to a queue, which has no position to stop at");
+  if (actor.late_records == actor_late_records::keep)
+    return fail(errc::invalid_config, "late.records does not apply to a queue, which has no windows");
   if (actor.wait_for_upstream)
     return fail(errc::invalid_config, "wait.for.upstream does not apply to a queue, which keeps no order");
   if (actor.guarantee != actor_guarantee::at_least_once)

@@ -24,7 +24,8 @@ enum class actor_placement : std::uint8_t { spread, with_leader, singleton };
 enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
 enum class actor_restart : std::uint8_t { always, never };
 enum class actor_mode : std::uint8_t { stream, queue };
-enum class actor_store : std::uint8_t { memory, disk };
+enum class actor_store : std::uint8_t { automatic, memory, disk };
+enum class actor_late_records : std::uint8_t { drop, keep };
 enum class actor_timestamps : std::uint8_t { now, input };
 enum class actor_on_gap : std::uint8_t { proceed, stop };
 
@@ -59,7 +60,7 @@ struct actor_definition {
   actor_mode mode = actor_mode::stream;
   std::int64_t instances = 1; ///< of a queue, in the whole cluster
 
-  defaulted<actor_store> store = {};
+  actor_store store = actor_store::automatic;
   std::int64_t standbys = 0;
   std::vector<std::string> tables = {};
   std::int64_t table_max_bytes = 256ll << 20;
@@ -73,6 +74,7 @@ struct actor_definition {
   /// The controller sets it. DescribeConfigs returns it only if the request names its key.
   std::int64_t incarnation = 0;
   defaulted<actor_on_gap> on_gap = {};
+  defaulted<actor_late_records> late_records = {};
 
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
@@ -83,13 +85,20 @@ struct actor_definition {
   }
   /// Whether an instance moves only once its target has a copy of the state.
   bool moves_warm() const noexcept { return store == actor_store::disk || standbys > 0; }
-  /// The default of store_max_bytes is for memory.
+  /// The size at which a write to the stores fails. The default of store_max_bytes is for memory, and an automatic
+  /// store moves to disk instead of failing.
   std::int64_t store_limit_bytes() const noexcept {
-    return store == actor_store::disk && store_max_bytes == actor_definition{}.store_max_bytes ? INT64_MAX
-                                                                                               : store_max_bytes;
+    const auto has_default_size = store_max_bytes == actor_definition{}.store_max_bytes;
+    const auto is_unlimited = store == actor_store::automatic || (store == actor_store::disk && has_default_size);
+    return is_unlimited ? INT64_MAX : store_max_bytes;
   }
   std::optional<std::int64_t> wait_limit_ms() const noexcept {
     return max_wait_ms > 0 ? std::optional{max_wait_ms} : std::nullopt;
+  }
+  bool may_have_letters() const noexcept { return !dead_letter_topic.empty() || uses_failed_topic(); }
+  /// Whether its late records go to NAME-failed.
+  bool uses_failed_topic() const noexcept {
+    return late_records == actor_late_records::keep && dead_letter_topic.empty();
   }
   bool is_queue() const noexcept { return mode == actor_mode::queue; }
   /// The delivery limit that a queue gives its group. Nothing if it retries a job for retry_for_ms instead.

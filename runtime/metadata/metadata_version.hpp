@@ -23,10 +23,9 @@ enum class metadata_level : std::int16_t {
   /// A node serves only at this level or above. A controller raises a lower one before it decides anything else.
   lowest_served = 14,
 
-  copied_restores = 15,   ///< restored topics copy their objects
-  lost_job_counts = 15,   ///< queues store their spent and lost jobs
-  stored_time_floor = 15, ///< actors commit the time below which their outputs do not go
-  script_secrets = 15,    ///< scripts have options.secret_files
+  copied_restores = 15, ///< restored topics copy their objects
+  lost_job_counts = 15, ///< queues store their spent and lost jobs
+  script_secrets = 15,  ///< scripts have options.secret_files
 
   recorded_owners = 16,      ///< topics, users, ACLs and quotas have an owner
   masked_headers = 16,       ///< listings mask the headers of actors, so these may have any name
@@ -36,6 +35,8 @@ enum class metadata_level : std::int16_t {
   shared_acl_rules = 16,     ///< brokers record that they enforce ACLs, and nodes without authorizer_enable follow them
   stops_at_gaps = 16,        ///< actors have on.gap
   assigned_homes = 16,       ///< a rescale makes a type without key_of() forward its records
+  cycle_turns = 16,          ///< actors commit how early the records are that they send round a cycle
+  late_letters = 16,         ///< actors have late.records
   latest = 16,
 };
 

@@ -14,12 +14,16 @@ constexpr std::string_view retired_owner_suffix = "/retired";
 } // namespace
 
 std::string_view role_name(topic_role role) {
-  constexpr std::array<std::string_view, topic_roles.size()> names{"changelog", "repartition", "replay"};
+  constexpr std::array<std::string_view, topic_roles.size()> names{"changelog", "repartition", "replay", "failed"};
   return names.at(static_cast<std::size_t>(role));
 }
 
 std::string owned_topic(std::string_view actor, topic_role role) {
   return std::string{actor}.append("-").append(role_name(role));
+}
+
+std::string letter_topic(const actor_definition& actor) {
+  return actor.dead_letter_topic.empty() ? owned_topic(actor.name, topic_role::failed) : actor.dead_letter_topic;
 }
 
 std::string owner_value(std::string_view actor, topic_role role) {

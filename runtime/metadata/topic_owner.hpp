@@ -13,9 +13,10 @@ namespace troupe::metadata {
 struct acl_binding;
 struct topic;
 
-enum class topic_role : std::uint8_t { changelog, repartition, replay };
+enum class topic_role : std::uint8_t { changelog, repartition, replay, failed };
 
-inline constexpr std::array topic_roles{topic_role::changelog, topic_role::repartition, topic_role::replay};
+inline constexpr std::array topic_roles{topic_role::changelog, topic_role::repartition, topic_role::replay,
+                                        topic_role::failed};
 
 /// The value is ACTOR/ROLE, or ACTOR/ROLE/retired. The controller stores it only on the topic that owned_topic() names.
 constexpr std::string_view owner_key = "actor.owner";
@@ -23,6 +24,8 @@ constexpr std::string_view owner_key = "actor.owner";
 std::string_view role_name(topic_role role);
 /// ACTOR-ROLE. A topic of this name is the actor's only if it has an owner.
 std::string owned_topic(std::string_view actor, topic_role role);
+/// Where its letters go: dead_letter_topic, or else NAME-failed, which takes only late records.
+std::string letter_topic(const actor_definition& actor);
 std::string owner_value(std::string_view actor, topic_role role);
 /// For a topic that a renamed actor has left behind. It can be pruned, but is not that of a later actor of the name.
 std::string retired_owner_value(std::string_view actor, topic_role role);

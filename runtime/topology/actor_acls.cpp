@@ -136,10 +136,17 @@ private:
       add(acl_operation::remove, acl_resource::topic, topic, "to delete the records that it has handled",
           usage_.is_known);
     }
-    if (!definition_.dead_letter_topic.empty() && !definition_.inputs.empty()) {
+    if (definition_.uses_failed_topic()) {
+      const auto topic = metadata::letter_topic(definition_);
+      if (!declared_topics_.contains(topic))
+        add(acl_operation::create, acl_resource::topic, topic, "to keep its late records", usage_.has_windows);
+      add(acl_operation::write, acl_resource::topic, topic, "to keep its late records", usage_.has_windows);
+    }
+    if (definition_.may_have_letters() && !definition_.inputs.empty()) {
+      const auto is_certain = !definition_.uses_failed_topic() || usage_.has_windows;
       const auto topic = metadata::owned_topic(definition_.name, metadata::topic_role::replay);
-      add(acl_operation::read, acl_resource::topic, topic, "to read its replayed dead letters");
-      add(acl_operation::remove, acl_resource::topic, topic, "to delete the letters that it has handled");
+      add(acl_operation::read, acl_resource::topic, topic, "to read its replayed dead letters", is_certain);
+      add(acl_operation::remove, acl_resource::topic, topic, "to delete the letters that it has handled", is_certain);
     }
   }
 

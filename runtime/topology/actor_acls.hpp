@@ -16,6 +16,7 @@ struct actor_usage {
   bool has_repartition_topic = true;
   bool is_keyed = false; ///< only a rescale adds partitions to its own topics, with the operator's permissions
   bool uses_event_time = true;
+  bool has_windows = false; ///< otherwise only its code could tell whether it has late records, from a join
 };
 
 struct profiled_actor {

@@ -1,6 +1,7 @@
 #include "runtime/topology/actor_defaults.hpp"
 
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/topology/builtin_plan.hpp"
 
 namespace troupe::topology {
 
@@ -27,12 +28,31 @@ void default_on_gap(metadata::actor_definition& actor, const defaults_context& c
     actor.on_gap.default_to(metadata::actor_on_gap::stop);
 }
 
+/// The rounds of a type that closes its windows in rounds wait for the earlier actors anyway.
+void default_upstream_wait(metadata::actor_definition& actor, const defaults_context& context) {
+  const auto traits = context.traits.value_or(handler_traits{});
+  const auto depends_on_order = (!traits.is_stateless || !actor.tables.empty()) && !traits.closes_in_rounds;
+  if (context.actors != nullptr && !actor.is_queue() && depends_on_order && may_be_overtaken(actor, *context.actors))
+    actor.wait_for_upstream.default_to(true);
+}
+
+/// A join needs no closed(), so any type with state may have late records.
+void default_late_records(metadata::actor_definition& actor, const defaults_context& context) {
+  const auto traits = context.traits.value_or(handler_traits{});
+  const auto may_have_late_records = !traits.is_stateless && !traits.ignores_event_time && !traits.has_late_output;
+  const auto is_stream = !actor.is_queue() && !actor.inputs.empty();
+  if (is_stream && may_have_late_records && context.level >= metadata::metadata_level::late_letters)
+    actor.late_records.default_to(metadata::actor_late_records::keep);
+}
+
 } // namespace
 
 metadata::actor_definition with_defaults(metadata::actor_definition declared, const defaults_context& context) {
   default_guarantee(declared, context);
   default_retries(declared, context);
   default_on_gap(declared, context);
+  default_upstream_wait(declared, context);
+  default_late_records(declared, context);
   return declared;
 }
 

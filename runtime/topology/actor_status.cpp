@@ -153,7 +153,8 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
                        + " for over a minute; see `troupe actor describe " + actor.name + "`"
                        + releasing_advice(sum.waits_for));
   const auto clearing = "; `troupe actor restart " + actor.name + "` clears this";
-  warn(sum.dropped_late_records, "has dropped late records", ": raise `grace`, or name a `late` topic" + clearing);
+  warn(sum.dropped_late_records, "has dropped late records",
+       ": raise `grace`, or set late_records = \"keep\"" + clearing);
   warn(sum.failing_calls, "has calls that keep failing",
        ": " + sum.call_error + "; see `troupe actor calls " + actor.name + "`");
   warn(sum.expired_calls, "has given up calls at their deadline", clearing);

@@ -31,23 +31,19 @@ std::optional<handler_traits> find_traits(const actor_traits& known, const std::
 
 bool is_script_text(std::string_view key) { return key == "options.script" || key.starts_with("options.modules."); }
 
-bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
-                                 const std::map<std::string, metadata::actor_definition>& actors) {
-  if (actor.inputs.size() + actor.tables.size() < 2)
+bool may_be_overtaken(const metadata::actor_definition& actor,
+                      const std::map<std::string, metadata::actor_definition>& actors) {
+  auto awaited = actor.tables;
+  if (actor.inputs.size() > 1)
+    awaited.insert(awaited.end(), actor.inputs.begin(), actor.inputs.end());
+  if (awaited.empty() || actor.inputs.empty())
     return false;
   const auto graph = graph_of(actors);
   const auto downstream = graph.downstream_of(actor.name);
-  std::map<std::string, int> depths; // by topic
-  for (const auto* one : graph.upstream_of(actor.name)) {
-    int depth = 0;
-    for (const auto& topic : one->inputs)
-      depth = std::max(depth, depths[topic]);
-    for (const auto& topic : one->outputs)
-      depths[topic] = std::max(depths[topic], std::ranges::count(downstream, one) > 0 ? 0 : depth + 1);
-  }
-  return std::ranges::any_of(actor.tables, [&](const auto& topic) { return depths[topic] > 0; })
-         || std::ranges::any_of(actor.inputs,
-                                [&](const auto& topic) { return depths[topic] != depths[actor.inputs.front()]; });
+  return std::ranges::any_of(graph.upstream_of(actor.name), [&](const auto* one) {
+    const auto can_be_awaited = !actors.at(one->name).is_queue() && std::ranges::count(downstream, one) == 0;
+    return can_be_awaited && std::ranges::find_first_of(one->outputs, awaited) != one->outputs.end();
+  });
 }
 
 std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,

@@ -14,9 +14,10 @@ std::optional<handler_traits> find_traits(const actor_traits& known, const std::
 /// Whether the key of a definition is that of a script, or of one of its modules.
 bool is_script_text(std::string_view key);
 
-/// Whether the longest chains of actors before its inputs differ. Actors that its own outputs reach do not count.
-bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
-                                 const std::map<std::string, metadata::actor_definition>& actors);
+/// Whether another actor writes one of its tables, or one of its several inputs. Queues, and actors that its own
+/// outputs reach, do not count, because it cannot wait for them.
+bool may_be_overtaken(const metadata::actor_definition& actor,
+                      const std::map<std::string, metadata::actor_definition>& actors);
 /// Its inputs and tables that its own outputs can reach.
 std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,
                                          const std::map<std::string, metadata::actor_definition>& actors);

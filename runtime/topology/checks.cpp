@@ -84,7 +84,7 @@ void check_actor_names(const desired_state& desired, const cluster_state& actual
     // A topic of that name that no definition has named so far may be the one that a replay has created.
     const auto replays = metadata::owned_topic(name, metadata::topic_role::replay);
     auto names_it = [&](const auto& one) { return metadata::names_topic(one.second, replays); };
-    if (!actor.dead_letter_topic.empty() && actual.actors.contains(name) && actual.topics.contains(replays)
+    if (actor.may_have_letters() && actual.actors.contains(name) && actual.topics.contains(replays)
         && std::ranges::none_of(actual.actors, names_it))
       replay_owners.emplace(replays, name);
   }

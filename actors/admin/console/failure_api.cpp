@@ -5,6 +5,7 @@
 #include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/queue_readers.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 namespace troupe::admin {
 
@@ -26,7 +27,9 @@ result<operations::replay_report> pass_letters(api_call& call, bool is_queue, op
 result<std::string> dead_letter_topic_of(api_call& call, bool is_queue) {
   const auto name = call.arguments.text("name");
   if (!is_queue)
-    return admin_requests::find_actor(call.admin, name).map([](const auto& actor) { return actor.dead_letter_topic; });
+    return admin_requests::find_actor(call.admin, name).map([](const auto& actor) {
+      return actor.may_have_letters() ? metadata::letter_topic(actor) : std::string{};
+    });
   return call.admin.describe_configs({admin_client::resource_type::group, name}).map([](const auto& configs) {
     const auto found =
         std::ranges::find(configs, metadata::dead_letter_topic_config, &admin_client::config_entry::name);

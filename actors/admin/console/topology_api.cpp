@@ -66,7 +66,7 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
 /// possible.
 json letters_to_replay(api_call& call, const metadata::actor_definition& actor) {
   constexpr std::int64_t count_timeout_ms = 2'000;
-  if (actor.is_queue() || actor.dead_letter_topic.empty())
+  if (actor.is_queue() || !actor.may_have_letters())
     return {};
   const auto connection = client_connection(call);
   admin_client admin{connection.access(), {.timeout_ms = count_timeout_ms}};

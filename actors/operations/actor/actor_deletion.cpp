@@ -34,8 +34,12 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
     auto standing = standing_of(admin, plan.actor, role);
     if (!standing && deletes_state)
       return fail(std::move(standing));
-    if (standing && standing->topic)
-      (standing->is_actors() ? plan.topics : plan.unowned_topics).push_back(standing->topic->name);
+    if (!standing || !standing->topic)
+      continue;
+    if (standing->is_actors())
+      plan.topics.push_back(standing->topic->name);
+    else if (role != metadata::topic_role::failed) // many dead-letter topics have that name
+      plan.unowned_topics.push_back(standing->topic->name);
   }
   return (deletes_state ? check_no_other_user(admin, plan) : result<void>{}).map([&] { return std::move(plan); });
 }

@@ -4,6 +4,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/masked_options.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor/grant_transfer.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/permission_check.hpp"
@@ -100,6 +101,8 @@ private:
     renamed.name = to_;
     for (const auto role : metadata::topic_roles) {
       using kind = topic_standing::kind;
+      if (role == metadata::topic_role::failed && !actor.uses_failed_topic())
+        continue;
       auto original = standing_of(admin_, actor, role);
       if (!original)
         return fail(std::move(original));
@@ -170,6 +173,8 @@ private:
     for (const auto role : {metadata::topic_role::repartition, metadata::topic_role::replay})
       if (auto copied = copied_roles_.contains(role) ? copy_unhandled(role, commits, write) : result<void>{}; !copied)
         return copied;
+    if (auto copied = copy_late_letters(commits, write); !copied)
+      return copied;
     if (*changelog)
       write.new_topics.push_back(**changelog);
     if (auto source = commits.extract({metadata::changelog_topic(from_), partition_id{0}}))
@@ -262,6 +267,39 @@ private:
           return application_support::await_condition(admin_, "topic '" + name + "' is created again", is_replaced);
         })
         .and_then([&] { return application_support::topic_if_any(admin_, name); });
+  }
+
+  /// Those of NAME-failed that no replay has passed, as if the renamed actor had written them.
+  result<void> copy_late_letters(client::offset_map& commits, application_support::atomic_write& write) {
+    constexpr auto role = metadata::topic_role::failed;
+    const auto old_topic = metadata::owned_topic(from_, role);
+    std::erase_if(commits, [&](const auto& one) { return one.first.topic == old_topic; });
+    if (!copied_roles_.contains(role))
+      return {};
+    auto created = application_support::topic_if_any(admin_, old_topic).and_then([&](const auto& found) {
+      return create_like(found, role);
+    });
+    if (!created || !*created)
+      return created.map([](const auto&) {});
+    write.new_topics.push_back(**created);
+    auto add = [&](partition_id partition, const client::received_record& letter, bool /*can_be_sent*/) {
+      auto copy =
+          worker::to_record({letter.key, letter.value, letter.headers(), letter.timestamp.value(), partition.value()});
+      for (auto& header : copy.headers)
+        if (header.value && (header.key == "troupe.group" || header.key == "troupe.origin.topic"))
+          header.value = bytes::copy_of(with_new_name(header.key, header.value->view()));
+      write.records[(*created)->name].push_back(std::move(copy));
+    };
+    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add}).map([](const auto&) {});
+  }
+
+  std::string with_new_name(std::string_view header, std::string_view value) const {
+    if (header == "troupe.group")
+      return value == from_ ? to_ : std::string{value};
+    for (const auto role : {metadata::topic_role::repartition, metadata::topic_role::replay})
+      if (copied_roles_.contains(role) && value == metadata::owned_topic(from_, role))
+        return metadata::owned_topic(to_, role);
+    return std::string{value};
   }
 
   /// The records that were forwarded or replayed, and are not handled yet.

@@ -5,6 +5,7 @@
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/letter_sender.hpp"
 #include "actors/operations/actor/replay_topic.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
@@ -161,9 +162,14 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
 result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor,
                                      const replay_options& options, const replay_route& route,
                                      std::int64_t records_max = INT64_MAX) {
-  if (actor.is_queue() || actor.dead_letter_topic.empty())
+  if (actor.is_queue() || !actor.may_have_letters())
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue; use `troupe group replay " + actor.name + "`"
                                                          : "it has no dead_letter_topic");
+  if (actor.uses_failed_topic()) { // it is created for its first letter
+    const auto found = application_support::topic_if_any(admin, metadata::letter_topic(actor));
+    if (!found || !*found)
+      return found.map([](const auto&) { return replay_report{}; });
+  }
   const auto incarnations = read_incarnations(admin, actor);
   if (!incarnations)
     return tl::unexpected{incarnations.error()};
@@ -176,7 +182,7 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
       return tl::unexpected{inputs.error()};
     return made;
   };
-  letter_source source{actor.dead_letter_topic, actor.name + "-replay", actor.name, copy, records_max};
+  letter_source source{metadata::letter_topic(actor), actor.name + "-replay", actor.name, copy, records_max};
   if (const auto lacking = std::ranges::find(timer_inputs, ""); lacking != timer_inputs.end())
     source.timer_instances = static_cast<std::size_t>(lacking - timer_inputs.begin());
   source.open_replay_topic = [&] { return open_replay_topic(admin, actor); };
@@ -263,6 +269,9 @@ result<bool> has_waiting_letters(admin_client& admin, const std::string& group) 
 }
 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
+  // The ACLs also hide a missing topic, and most actors never have a late record.
+  if (actor.uses_failed_topic() && is_hidden_topic(admin, metadata::letter_topic(actor)))
+    return 0;
   return replay_letters(admin, actor, {.only_checks = true}, replay_route{}, counted_letters_max)
       .map([](const replay_report& report) {
         auto count = report.asks + report.timers + report.orphans;

@@ -54,6 +54,8 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
                               std::optional<std::int32_t> instances, actor_reset& plan) {
   const auto is_changelog = role == metadata::topic_role::changelog;
   const auto topic = metadata::owned_topic(actor.name, role);
+  if (role == metadata::topic_role::failed) // its letters may be the only copies
+    return {};
   if (!is_changelog && (!plan.offsets || plan.offsets->contains(topic)))
     return {};
   auto standing = standing_of(admin, actor, role);
@@ -144,8 +146,8 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   if (actor.is_queue() && !where)
     return fail(errc::invalid_argument, "actor '" + name + "' is a queue and has no state: leave out --keep-offsets");
   actor_reset plan{name, actor.is_queue()};
-  if (where && where->where != admin_requests::start_point::kind::end)
-    plan.dead_letter_topic = actor.dead_letter_topic;
+  if (where && where->where != admin_requests::start_point::kind::end && actor.may_have_letters())
+    plan.dead_letter_topic = metadata::letter_topic(actor);
   if (const auto hidden = admin.describe_topic(metadata::repartition_topic(name)); where && hidden)
     plan.may_reorder = hidden->partitions.size() > 1 && where->where != admin_requests::start_point::kind::end;
   if (where)

@@ -77,15 +77,18 @@ bool may_have_repartitioned(admin_client& admin, const metadata::actor_definitio
 
 /// Decides without access to NAME-replay: each replay also commits a position in the dead-letter topic.
 result<bool> may_have_replayed(admin_client& admin, const metadata::actor_definition& actor) {
-  if (actor.dead_letter_topic.empty() || actor.is_queue())
+  if (!actor.may_have_letters() || actor.is_queue())
     return false;
+  const auto letters = metadata::letter_topic(actor);
   auto has_replay_topics = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);
-  // The commits in a hidden topic are hidden too.
-  if (!has_replay_topics || !*has_replay_topics || is_hidden_topic(admin, actor.dead_letter_topic))
+  if (!has_replay_topics || !*has_replay_topics)
     return has_replay_topics;
+  // The commits in a hidden topic are hidden too. But the ACLs also hide a missing topic, as most NAME-failed are.
+  if (is_hidden_topic(admin, letters))
+    return !actor.uses_failed_topic();
   return fetch_group_commits(admin, actor.name, false).map([&](const client::offset_map& commits) {
     return std::ranges::any_of(commits, [&](const auto& one) {
-      return one.first.topic == actor.dead_letter_topic
+      return one.first.topic == letters
              && (one.second.next > offset{0} || !worker::parse_replay_progress(one.second.metadata).sent.empty());
     });
   });
@@ -137,7 +140,7 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
     return replaces_changelog ? kind::owned : kind::unwritten;
   }
   const auto is_placed = !actor.type.empty();
-  if (!is_placed || topic.role == metadata::topic_role::replay)
+  if (!is_placed || topic.role == metadata::topic_role::replay || topic.role == metadata::topic_role::failed)
     return kind::foreign;
   auto records_owners = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);
   if (!records_owners)
@@ -272,7 +275,7 @@ result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::strin
       std::ranges::find_if(metadata::topic_roles, [&](auto one) { return metadata::owned_topic(actor, one) == topic; });
   if (role == metadata::topic_roles.end())
     return fail(errc::invalid_argument, "actor '" + actor + "' can own only the topics " + actor + "-changelog, "
-                                            + actor + "-repartition and " + actor + "-replay");
+                                            + actor + "-repartition, " + actor + "-replay and " + actor + "-failed");
   if (const auto defined = admin_requests::find_actor(admin, actor); defined && metadata::names_topic(*defined, topic))
     return fail(errc::in_use, "the definition of actor '" + actor + "' names topic '" + topic
                                   + "', so the actor cannot own it: change the definition first");

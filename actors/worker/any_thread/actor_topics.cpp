@@ -15,6 +15,7 @@ namespace {
 constexpr std::int32_t changelog_request_timeout_ms = 10'000;
 /// The active segment is never compacted, and a restore has to read it.
 constexpr std::size_t changelog_segment_bytes = 32 * limits::mib;
+constexpr std::chrono::milliseconds failed_topic_retention = std::chrono::days{30};
 
 /// `raced` means that another node was faster.
 template <class Results>
@@ -185,6 +186,19 @@ void create_changelog(caf::event_based_actor* self, const placed_settings& actor
     request.topics.front().configs.push_back({std::string{metadata::owner_key}, metadata::owner_value(name, role)});
   }
   send_creation(self, actor.cluster, std::move(request), report);
+}
+
+void create_failed_topic(caf::event_based_actor* self, const placed_settings& actor, std::int16_t replication_factor,
+                         const std::function<void(const std::string&)>& done) {
+  wire::create_topics_request request{{{metadata::letter_topic(actor.definition), 1, replication_factor, {}, {}}},
+                                      changelog_request_timeout_ms};
+  request.topics.front().configs = {
+      {"cleanup.policy", "delete"},
+      {"retention.ms", std::to_string(failed_topic_retention.count())},
+      {"retention.bytes", "-1"},
+      {"max.message.bytes", std::to_string(changelog_segment_bytes)},
+      {std::string{metadata::owner_key}, metadata::owner_value(actor.definition.name, metadata::topic_role::failed)}};
+  send_creation(self, actor.cluster, std::move(request), done);
 }
 
 } // namespace troupe::worker

@@ -42,5 +42,8 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
 /// Calls `done` in `self`, with an error message or an empty string.
 void create_changelog(caf::event_based_actor* self, const placed_settings& actor, const changelog_shape& shape,
                       std::function<void(const std::string&)> done);
+/// Likewise for NAME-failed. It is no error if that exists.
+void create_failed_topic(caf::event_based_actor* self, const placed_settings& actor, std::int16_t replication_factor,
+                         const std::function<void(const std::string&)>& done);
 
 } // namespace troupe::worker

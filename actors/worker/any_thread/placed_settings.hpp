@@ -3,6 +3,7 @@
 
 #include "actors/supervision/supervision_log.hpp"
 #include "actors/worker/any_thread/actor_directory.hpp"
+#include "actors/worker/any_thread/store_places.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/failures/instance_history.hpp"
 #include "runtime/worker/failures/trial_gate.hpp"
@@ -21,6 +22,7 @@ class metadata_image;
 
 namespace troupe::worker {
 
+class failed_topic_access;
 class restorer;
 
 /// What the actors that run one [[actor]] on one node share. It is constant once an instance runs.
@@ -48,6 +50,9 @@ struct placed_settings {
   std::string replay_topic{};
   /// Only for recording the owner of a topic, which the actor's principal may not do. Empty in a job.
   std::function<std::shared_ptr<const cluster_access>()> connect_as_node{};
+  // The placed actor sets these when it starts.
+  std::shared_ptr<store_places> stores{};
+  std::shared_ptr<failed_topic_access> failed_topic{};
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
@@ -79,7 +84,7 @@ struct placed_settings {
     topics.erase(replay_topic);
     return topics;
   }
-  bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
+  bool blocks_on_disk(std::int32_t instance) const { return has_own_threads && is_on_disk(stores->of(instance)); }
   std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
 };

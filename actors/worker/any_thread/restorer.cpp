@@ -1,5 +1,6 @@
 #include "actors/worker/any_thread/restorer.hpp"
 
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/worker/instance/step_effects.hpp"
 
@@ -15,6 +16,17 @@ constexpr std::size_t merged_fetch_bytes = 4 * limits::mib;
 result<void> copy_outcome(const changelog_copy& copy) {
   auto problem = copy.failure();
   return problem ? result<void>{tl::unexpected{*problem}} : result<void>{};
+}
+
+/// Otherwise a copy that is left on disk could miss a deletion. An actor that asks for such copies does not start then.
+bool keeps_deletions_for_copies(const placed_settings& actor) {
+  const auto catalog = actor.actors->topics();
+  const auto* topic = catalog ? catalog->image->find_topic(metadata::changelog_topic(actor.definition.name)) : nullptr;
+  if (topic == nullptr)
+    return false;
+  const auto options =
+      catalog->defaults->resolve(topic->configs, catalog->image->overrides_of(catalog->node), topic->name);
+  return options.delete_retention_ms >= 2 * changelog_copy_max_age_ms;
 }
 
 } // namespace
@@ -57,17 +69,12 @@ result<client::assignment> restorer::open(restorer* standby) {
   if (is_taken_)
     return fail(errc::shutting_down, "the instance has taken over");
   copy_ = standby ? standby->take() : nullptr;
-  if (copy_ && !copy_->is_usable(changelog_, wall_ms))
+  const auto needs_disk = is_on_disk(actor_->stores->of(instance_));
+  if (copy_ && (!copy_->is_usable(changelog_, wall_ms) || copy_->is_on_disk() != needs_disk))
     copy_ = nullptr;
-  if (!copy_ && definition.store == metadata::actor_store::disk) {
-    auto opened = changelog_copy::open(actor_->backends, {definition.name, instance_}, changelog_, wall_ms);
-    if (!opened)
+  if (!copy_ && needs_disk)
+    if (auto opened = open_on_disk(); !opened)
       return fail(std::move(opened));
-    copy_ = std::move(*opened);
-    if (const auto& why = copy_->discarded_because(); !why.empty())
-      spdlog::warn("actor {}: instance {}: reading the whole changelog instead of the local state, because {}",
-                   definition.name, instance_, why);
-  }
   if (!copy_)
     copy_ = std::make_unique<changelog_copy>(changelog_, wall_ms);
   client::assignment where{metadata::changelog_topic(definition.name), partition_id{instance_}};
@@ -76,11 +83,41 @@ result<client::assignment> restorer::open(restorer* standby) {
   return where;
 }
 
+result<void> restorer::open_on_disk() {
+  const auto& definition = actor_->definition;
+  const instance_name name{definition.name, instance_};
+  const auto is_automatic = definition.store == metadata::actor_store::automatic;
+  if (is_automatic && !keeps_deletions_for_copies(*actor_))
+    actor_->backends->remove(name);
+  auto opened = changelog_copy::open(actor_->backends, name, changelog_, actor_->wall_ms());
+  if (!opened && opened.error() == errc::not_found && is_automatic) {
+    spdlog::warn("actor {}: instance {}: store_max_bytes limits its state: {}", definition.name, instance_,
+                 opened.error().detail);
+    actor_->stores->set(instance_, store_place::only_memory); // for the next start
+  }
+  if (!opened)
+    return fail(std::move(opened));
+  copy_ = std::move(*opened);
+  if (const auto& why = copy_->discarded_because(); !why.empty())
+    spdlog::warn("actor {}: instance {}: reading the whole changelog instead of the local state, because {}",
+                 definition.name, instance_, why);
+  // Only half of the size, so that a state near the limit does not move back and forth.
+  const auto is_small = std::cmp_less_equal(copy_->size_bytes(), definition.store_max_bytes / 2);
+  if (is_small && actor_->stores->of(instance_) == store_place::disk_if_large) {
+    copy_->discard();
+    copy_ = nullptr;
+    actor_->stores->set(instance_, store_place::memory);
+  }
+  return {};
+}
+
 result<void> restorer::on_batch(const client::record_batch& records) {
   const std::lock_guard lock{mutex_};
   if (!copy_)
     return {};
-  return copy_->apply(records).and_then([this] { return copy_outcome(*copy_); });
+  auto applied = copy_->apply(records);
+  actor_->stores->note_size(instance_, copy_->size_bytes());
+  return applied.and_then([this] { return copy_outcome(*copy_); });
 }
 
 result<void> restorer::on_notice(const client::partition_notice& notice) {

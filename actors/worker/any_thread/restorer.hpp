@@ -34,6 +34,9 @@ public:
   std::unique_ptr<changelog_copy> take();
 
 private:
+  /// Leaves no copy if the state is to be in memory after all.
+  result<void> open_on_disk();
+
   std::shared_ptr<const placed_settings> actor_;
   std::int32_t instance_;
   topic_id changelog_;

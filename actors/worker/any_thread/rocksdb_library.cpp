@@ -20,7 +20,7 @@ namespace troupe::worker {
 result<rocksdb_library> load_rocksdb() {
   const auto version = std::to_string(ROCKSDB_MAJOR) + "." + std::to_string(ROCKSDB_MINOR);
   auto missing = [&] {
-    return fail(errc::not_found, "store = \"disk\" needs RocksDB " + version + " on this node (Debian's librocksdb"
+    return fail(errc::not_found, "state on disk needs RocksDB " + version + " on this node (Debian's librocksdb"
                                      + version + "): " + ::dlerror());
   };
   void* handle = ::dlopen(("librocksdb.so." + version).c_str(), RTLD_NOW | RTLD_LOCAL);

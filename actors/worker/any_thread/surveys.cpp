@@ -142,6 +142,8 @@ private:
       }
       const auto& view = views_.at(one->name);
       found_.lacks_commits |= !view.commits;
+      if (view.commits)
+        add_turn_marks(found_.turns, one->name, *view.commits);
       for (auto& stage : stages_of(view, ends_)) {
         stage.is_in_cycle = std::ranges::count(downstream, one) > 0;
         stage.is_delay = one->is_delay && stage.what == progress_stage::kind::calls;

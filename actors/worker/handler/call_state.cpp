@@ -84,6 +84,7 @@ void call_state::end_call() {
   has_replied = false;
   is_migrating = false;
   is_replay = false;
+  lateness.reset();
   deletes_entity = false;
   time_->call = {};
   progress.timer.store(0, std::memory_order_relaxed);

@@ -31,6 +31,7 @@ class handler_type;
 
 namespace troupe::worker {
 
+class failed_topic_access;
 class watermark;
 struct instance_time;
 
@@ -112,6 +113,7 @@ struct call_settings {
   bool merges_forwarded = false;                   ///< the intake merges the records of all instances by time
   bool passes_time_on = false;                     ///< as in handler_traits
   std::string replay_topic{};                      ///< among definition.inputs; empty: the actor reads none
+  std::shared_ptr<failed_topic_access> failed_topic{}; ///< null in a test_handler, which has every topic
 
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
@@ -161,7 +163,8 @@ struct current_call {
   std::uint64_t tentative_late_records = 0;
   std::int64_t tentative_reached_ms = 0;
 
-  bool is_replay = false; ///< it is for a replayed dead letter
+  bool is_replay = false;              ///< it is for a replayed dead letter
+  std::optional<std::string> lateness; ///< the error of the dead letter that its record becomes when it ends
 };
 
 /// The members of call_state that the calls of a step add to, and that the instance takes when the step returns.

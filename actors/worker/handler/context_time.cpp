@@ -1,4 +1,5 @@
 // The out-of-line parts of stored timers, windows and joins.
+#include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/instance_time.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/placement/homes.hpp"
@@ -29,9 +30,14 @@ void check_record_time(std::int64_t time_ms, std::int64_t wall_ms) {
 }
 
 void note_late(worker::call_state& state, context& in, const message& input, const window_options& options) {
+  const auto time_ms = state.record_time_ms.value_or(input.timestamp());
   ++state.tentative_late_records;
   if (!options.late.empty())
     in.send(options.late, input.forwarded());
+  else if (state.settings.definition.late_records == metadata::actor_late_records::keep)
+    worker::keep_late_record(state, input,
+                             "the record is late: its time is " + std::to_string(in.watermark() - time_ms)
+                                 + " ms behind the watermark");
   else
     ++state.time().call.dropped_late_records;
 }

@@ -1,7 +1,10 @@
 #include "actors/worker/handler/dead_letters.hpp"
 
+#include "actors/worker/any_thread/failed_topic_access.hpp"
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/handler/arrival.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/requests.hpp"
 #include "runtime/worker/failures/incarnations.hpp"
@@ -17,6 +20,8 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::string_view deletions_header = "troupe.deletions";
+/// Unlike the other headers of a letter, it stays on the copy that a replay sends.
+constexpr std::string_view late_header = "troupe.late";
 constexpr std::int64_t undecodable_log_interval_ms = 10'000;
 
 struct dead_letter {
@@ -27,13 +32,8 @@ struct dead_letter {
 };
 
 /// It gets a new timestamp, so that retention counts from the failure.
-bool send_letter(call_state& state, dead_letter letter, const failed_record& failure) {
+client::new_record finished_letter(call_state& state, dead_letter letter, const failed_record& failure) {
   const auto& definition = state.settings.definition;
-  if (definition.dead_letter_topic.empty()) {
-    spdlog::warn("actor {}: dropping {}", definition.name,
-                 (letter.subject + state.quoting("", ": " + failure.error)).summary());
-    return false;
-  }
   // These rows leave half of their table to the idempotency keys.
   if (const auto key = letter.record.key;
       key && state.settings.is_entity && letter.is_for_own_key
@@ -51,30 +51,57 @@ bool send_letter(call_state& state, dead_letter letter, const failed_record& fai
   letter.record.timestamp = no_timestamp.value();
   for (const auto& [name, value] : letter.origin)
     letter.record.headers.push_back({name, value});
-  state.outputs.add(definition.dead_letter_topic, to_record(letter.record));
+  return to_record(letter.record);
+}
+
+bool send_letter(call_state& state, dead_letter letter, const failed_record& failure) {
+  const auto& definition = state.settings.definition;
+  if (definition.dead_letter_topic.empty()) {
+    spdlog::warn("actor {}: dropping {}", definition.name,
+                 (letter.subject + state.quoting("", ": " + failure.error)).summary());
+    return false;
+  }
+  state.outputs.add(definition.dead_letter_topic, finished_letter(state, std::move(letter), failure));
   return true;
 }
 
-} // namespace
+/// Its request is done, so with its idempotency key a replay would pass for a retry.
+void send_as_late(call_state& state, dead_letter letter, const std::string& error) {
+  std::erase_if(letter.record.headers,
+                [](const auto& one) { return one.key == idempotency_header || one.key == late_header; });
+  letter.origin.emplace_back(late_header, "true");
+  state.outputs.add_own_letter(metadata::letter_topic(state.settings.definition),
+                               finished_letter(state, std::move(letter), {1, error}));
+}
 
-bool give_up(call_state& state, const message& input, const failed_record& failure) {
+void require_failed_topic(const call_settings& settings) {
+  if (!settings.definition.uses_failed_topic() || !settings.failed_topic)
+    return;
+  const auto topic = metadata::letter_topic(settings.definition);
+  const auto catalog = settings.actors ? settings.actors->topics() : nullptr;
+  const auto* stored = catalog ? catalog->image->find_topic(topic) : nullptr;
+  if (stored != nullptr && metadata::is_owned(*stored))
+    return;
+  if (const auto obstacle = settings.failed_topic->obstacle(catalog != nullptr))
+    throw retry_later{"a late record waits for topic '" + topic + "': " + *obstacle};
+}
+
+dead_letter letter_of(const call_state& state, const message& input) {
   const auto original = as_input(state.settings, input);
   auto copy = whole_copy(original);
   if (original.topic() != input.topic())
     copy.headers.push_back({repartitioned_from_header, original.topic()});
-  return send_letter(state,
-                     {fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
-                      std::move(copy),
-                      {{"troupe.origin.topic", std::string{input.topic()}},
-                       {"troupe.origin.partition", std::to_string(input.partition())},
-                       {"troupe.origin.offset", std::to_string(input.offset())},
-                       {"troupe.origin.timestamp", std::to_string(input.timestamp())}},
-                      !input.header(ask_header) && !must_repartition(state.settings, input)
-                          && !is_foreign(state.settings, input.key())},
-                     failure);
+  return {fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
+          std::move(copy),
+          {{"troupe.origin.topic", std::string{input.topic()}},
+           {"troupe.origin.partition", std::to_string(input.partition())},
+           {"troupe.origin.offset", std::to_string(input.offset())},
+           {"troupe.origin.timestamp", std::to_string(input.timestamp())}},
+          !input.header(ask_header) && !must_repartition(state.settings, input)
+              && !is_foreign(state.settings, input.key())};
 }
 
-bool give_up(call_state& state, const due_row& due, const failed_record& failure) {
+dead_letter letter_of(call_state& state, const due_row& due) {
   const auto& settings = state.settings;
   dead_letter letter{state.describe_row(due), {.key = due.owner()}, {}, !is_foreign(settings, due.owner())};
   auto& origin = letter.origin;
@@ -96,7 +123,37 @@ bool give_up(call_state& state, const due_row& due, const failed_record& failure
     if (due.domain == time_domain::event)
       origin.emplace_back("troupe.origin.timer.event", "true");
   }
-  return send_letter(state, std::move(letter), failure);
+  return letter;
+}
+
+} // namespace
+
+bool give_up(call_state& state, const message& input, const failed_record& failure) {
+  return send_letter(state, letter_of(state, input), failure);
+}
+
+bool give_up(call_state& state, const due_row& due, const failed_record& failure) {
+  return send_letter(state, letter_of(state, due), failure);
+}
+
+void keep_late_record(call_state& state, const message& input, std::string error) {
+  require_failed_topic(state.settings);
+  const auto is_for_row = state.progress.timer != 0;
+  if (state.is_replay || (state.record != nullptr && !is_for_row))
+    state.lateness = std::move(error); // one letter, however many windows have found it late
+  else if (is_for_row && state.held_row.is_result())
+    send_as_late(state, letter_of(state, state.held_row), error);
+  else // the handler has kept the record from an earlier call
+    send_as_late(state, letter_of(state, input), error);
+}
+
+void send_late_letter(call_state& state, const message& read) {
+  const auto error = std::exchange(state.lateness, {});
+  if (!error)
+    return;
+  if (state.is_replay && read.header(late_header)) // the other effects of this record have been accepted before
+    state.roll_back();
+  send_as_late(state, letter_of(state, read), *error);
 }
 
 void undecodable_log::add(const diagnostic& subject, const diagnostic& error) {

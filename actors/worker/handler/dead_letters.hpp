@@ -9,6 +9,11 @@ namespace troupe::worker {
 bool give_up(call_state& state, const message& input, const failed_record& failure);
 bool give_up(call_state& state, const due_row& due, const failed_record& failure);
 
+/// For a record that the handler has found late. Throws retry_later while its letter cannot be written.
+void keep_late_record(call_state& state, const message& input, std::string error);
+/// Before the call for a record is accepted. `read` is that record as its topic has it.
+void send_late_letter(call_state& state, const message& read);
+
 /// The result of a call, as its key gets it. It refers to the row.
 outgoing_message result_record(const due_row& due);
 

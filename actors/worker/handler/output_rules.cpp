@@ -29,15 +29,6 @@ std::optional<event_instant> inherited_time(const call_state& call, const client
   return std::nullopt;
 }
 
-bool accepts_inherited(const topic_limits& limits, event_instant time, const call_state& call) {
-  if (!limits.before_ms && !limits.after_ms) // saves reading the clock
-    return true;
-  const auto age_ms = as_event_time(wall_now(call)) - time;
-  if (limits.before_ms && age_ms > *limits.before_ms - std::min(write_margin_ms, *limits.before_ms / 2))
-    return false;
-  return !limits.after_ms || -age_ms <= *limits.after_ms;
-}
-
 void check_own_time(const topic_limits& limits, std::string_view topic, event_instant time, const call_state& call) {
   if (!limits.before_ms && !limits.after_ms)
     return;
@@ -90,30 +81,15 @@ void output_rules::follow(const call_settings& settings) {
   if (const auto catalog = settings.actors->topics(); catalog && catalog != catalog_.lock()) {
     catalog_ = catalog;
     follow_topics(settings, *catalog);
+    can_store_turns_ = catalog->image->level() >= metadata::metadata_level::cycle_turns;
   }
   if (const auto graph = settings.actors->graph(); graph && graph != graph_.lock()) {
     graph_ = graph;
     protects_windows_ = actor.timestamps != metadata::actor_timestamps::input
                         && std::ranges::any_of(graph->downstream_of(actor.name), &actor_graph::actor::may_have_windows);
-    cycle_outputs_.clear();
-    if (!protects_windows_) {
-      cycling_since_.reset();
-      floor_.reset();
-    }
-    if (protects_windows_)
-      for (auto& topic : graph->outputs_in_cycle(actor.name))
-        cycle_outputs_.insert(std::move(topic));
+    const auto topics = graph->outputs_in_cycle(actor.name);
+    cycle_outputs_ = {topics.begin(), topics.end()};
   }
-}
-
-void output_rules::load(const time_mark& mark) {
-  cycling_since_ = mark.cycling_since;
-  floor_ = mark.output_floor;
-}
-
-void output_rules::store(time_mark& mark) const {
-  mark.cycling_since = cycling_since_;
-  mark.output_floor = floor_;
 }
 
 void output_rules::follow_topics(const call_settings& settings, const topic_catalog& catalog) {
@@ -133,21 +109,23 @@ void output_rules::follow_topics(const call_settings& settings, const topic_cata
 }
 
 std::optional<event_instant> output_rules::time_for(const call_state& call, std::string_view topic,
-                                                    event_instant inherited) {
-  if (is_late_replay(call))
+                                                    const topic_limits& limits, event_instant inherited) const {
+  // Until the upgrade is finalized, windows cannot wait for a record that goes round a cycle.
+  const auto is_unawaited_turn = protects_windows_ && !can_store_turns_ && cycle_outputs_.contains(topic);
+  if (is_late_replay(call) || is_unawaited_turn)
     return std::nullopt;
-  if (cycle_outputs_.contains(topic)) {
-    if (!cycling_since_)
-      cycling_since_ = as_event_time(wall_now(call));
-    return std::nullopt;
-  }
-  // A record that has come round has the clock's time. Its outputs would make those of the older records late.
-  const auto may_have_come_round = cycling_since_ && inherited >= *cycling_since_;
-  if (!may_have_come_round && floor_ <= inherited)
+  if (!limits.before_ms && !limits.after_ms) // saves reading the clock
     return inherited;
-  const auto time = std::max(inherited, floor_.value_or(inherited));
-  floor_ = std::min(time, as_event_time(wall_now(call)));
-  return std::max(inherited, *floor_);
+  const auto now = as_event_time(wall_now(call));
+  if (limits.after_ms && inherited - now > *limits.after_ms)
+    return std::nullopt;
+  if (!limits.before_ms)
+    return inherited;
+  const auto age_max_ms = *limits.before_ms - std::min(write_margin_ms, *limits.before_ms / 2);
+  if (now - inherited <= age_max_ms)
+    return inherited;
+  // The clock's time would make the next records of an import late, once they are young enough to keep their own.
+  return protects_windows_ ? std::optional{now - age_max_ms} : std::nullopt;
 }
 
 void output_rules::apply(const call_state& call, std::string_view topic, client::new_record& output) {
@@ -157,11 +135,8 @@ void output_rules::apply(const call_state& call, std::string_view topic, client:
   check_contents(rules.known, topic, output);
 
   if (const auto inherited = inherited_time(call, output)) {
-    const auto time = time_for(call, topic, *inherited);
-    const auto is_accepted = time && accepts_inherited(rules.likely, *time, call);
-    output.timestamp = is_accepted ? timestamp_ms{time->value()} : no_timestamp;
-    if (time && !is_accepted && protects_windows_) // the clock's time would make the next, older outputs late
-      floor_ = as_event_time(wall_now(call));
+    const auto time = time_for(call, topic, rules.likely, *inherited);
+    output.timestamp = time ? timestamp_ms{time->value()} : no_timestamp;
   } else if (output.timestamp.value() >= 0) {
     // A handler's copy of its record is checked only against the limits that the record has not passed already.
     const auto is_copy = call.record != nullptr && output.timestamp.value() == call.record->timestamp();
@@ -170,6 +145,8 @@ void output_rules::apply(const call_state& call, std::string_view topic, client:
       limits.after_ms = no_timestamp_limit_ms;
     check_own_time(limits, topic, event_instant{output.timestamp.value()}, call);
   }
+  if (can_store_turns_ && output.timestamp.value() >= 0 && cycle_outputs_.contains(topic))
+    turns_.note(event_instant{output.timestamp.value()});
 }
 
 } // namespace troupe::worker

@@ -3,17 +3,17 @@
 // An output inherits the time of its record or timer, unless that time is known to lose it:
 //
 // clang-format off
-//     the output                                                    gets
-//     its topic would refuse that time                              the clock's time
-//     goes round a cycle, or is of a replayed dead letter           the clock's time, if windows may follow
-//     comes after an output that has got the clock's time by the    if windows may follow, no earlier time than that
-//     first rule, or that is of a record which has come round
+//     the output                         gets                if windows may follow
+//     its topic would refuse that time   the clock's time    the earliest accepted time, if its own is too old
+//     is of a replayed dead letter       the inherited time  the clock's time
 // clang-format on
+//
+// So its time depends only on its own cause and on the definitions, never on other records.
 #pragma once
 
 #include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/handler/call_state.hpp"
-#include "runtime/worker/time/time_mark.hpp"
+#include "runtime/worker/progress/cycle_turns.hpp"
 
 namespace troupe::worker {
 
@@ -33,9 +33,7 @@ public:
   /// Before each step. It takes up the changes of the topics and the actors.
   void follow(const call_settings& settings);
 
-  /// What it has to know after a restart.
-  void load(const time_mark& mark);
-  void store(time_mark& mark) const;
+  turn_log& turns() { return turns_; }
 
   /// For an output of the current call. Throws refused_output.
   void apply(const call_state& call, std::string_view topic, client::new_record& output);
@@ -50,15 +48,16 @@ private:
 
   void follow_topics(const call_settings& settings, const topic_catalog& catalog);
   /// Empty: the clock's time.
-  std::optional<event_instant> time_for(const call_state& call, std::string_view topic, event_instant inherited);
+  std::optional<event_instant> time_for(const call_state& call, std::string_view topic, const topic_limits& limits,
+                                        event_instant inherited) const;
 
   std::weak_ptr<const topic_catalog> catalog_;
   std::weak_ptr<const actor_graph> graph_; ///< weak, or each idle instance would keep the graph of its start
   std::map<std::string, topic_rules, std::less<>> topics_;
-  std::set<std::string, std::less<>> cycle_outputs_; ///< empty unless `protects_windows_`
+  std::set<std::string, std::less<>> cycle_outputs_;
   bool protects_windows_ = false; ///< a later actor may have windows, and the definition does not insist on input times
-  std::optional<event_instant> cycling_since_; ///< when it has first sent a record round a cycle
-  std::optional<event_instant> floor_;         ///< of the inherited times
+  bool can_store_turns_ = false;
+  turn_log turns_;
 };
 
 /// As context::passes_time_on().

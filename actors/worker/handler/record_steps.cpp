@@ -179,6 +179,7 @@ void record_steps::handle(const message& input) {
 void record_steps::record_handled() {
   if (due_.defers_deletion())
     return count_call();
+  send_late_letter(state_, step_.cursor->current());
   finish_request(state_);
   events_.end_record(arrival_);
   step_.result.has_passed_ask |=

@@ -94,6 +94,9 @@ std::shared_ptr<instance_history> make_history(const metadata::actor_definition&
 handler_settings handler_settings_of(const instance_settings& instance) {
   const auto& actor = *instance.actor;
   call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
+  if (actor.stores->of(instance.number) == store_place::only_memory)
+    calls.definition.store = metadata::actor_store::memory;
+  calls.failed_topic = actor.failed_topic;
   calls.actors = actor.actors;
   calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
   calls.tables = instance.tables;

@@ -292,7 +292,7 @@ private:
   }
 
   void start_with_state() {
-    if (actor_.definition.store == metadata::actor_store::disk)
+    if (copy_->is_on_disk())
       keep_local_state_current();
     const auto& seed = actor_.cluster->seed;
     const auto run = (static_cast<std::uint64_t>(actor_.wall_ms()) << 20) + self_->id();
@@ -308,6 +308,7 @@ private:
       return;
     if (step.result.needs_newer_node && settings_.step_aside)
       settings_.step_aside("only other nodes know the type of a message");
+    actor_.stores->note_size(settings_.number, state().stores.size_bytes());
     offsets_.note_step(step);
     driver_.on_step(step);
     advance();
@@ -329,7 +330,7 @@ private:
   }
 
   void fail_in_state(const error& why) {
-    if (why == errc::no_space && actor_.definition.store == metadata::actor_store::disk && settings_.step_aside)
+    if (why == errc::no_space && settings_.step_aside)
       settings_.step_aside(why.detail);
     quit(why.detail);
   }
@@ -624,7 +625,7 @@ private:
 } // namespace
 
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {
-  const auto may_block = settings.actor->blocks_on_disk();
+  const auto may_block = settings.actor->blocks_on_disk(settings.number);
   return spawn_state_to_block<actor_instance>(system, may_block, std::move(settings));
 }
 

@@ -1,6 +1,5 @@
 #include "actors/worker/instance/progress_tracker.hpp"
 
-#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
@@ -17,10 +16,11 @@ time_mark joined_marks(const client::offset_map& committed, std::int64_t restart
   for (const auto& [input, position] : committed) {
     const auto mark = parse_input_mark(position.metadata).time;
     for (const auto time : {&time_mark::latest, &time_mark::leap, &time_mark::lone_while, &time_mark::closed_until,
-                            &time_mark::close_request, &time_mark::cycling_since, &time_mark::output_floor})
+                            &time_mark::close_request})
       all.*time = std::max(all.*time, mark.*time);
     all.has_record_events |= mark.has_record_events;
     all.is_shared |= mark.is_shared;
+    all.turns = std::max(all.turns, mark.turns);
     if (mark.dropped_epoch == restart_epoch) // `troupe actor restart` begins the count again
       all.dropped_late_records = std::max(all.dropped_late_records, mark.dropped_late_records);
   }
@@ -63,7 +63,7 @@ void progress_tracker::start(const client::offset_map& committed, call_state& st
   first_positions_ = committed;
   const auto& actor = instance_.actor->definition;
   const auto found = joined_marks(committed, actor.restart_epoch);
-  state.time().outputs.load(found);
+  state.time().outputs.turns().load(found.turns);
   if (instance_.actor->has_changelog() && instance_.image && !actor.inputs.empty()) {
     committed_ = found;
     state.event_time().load(committed_);
@@ -193,7 +193,7 @@ time_mark progress_tracker::marks(call_state& state) {
   if (mark.dropped_late_records > 0) {
     mark.dropped_epoch = actor.definition.restart_epoch;
     if (committed_.dropped_late_records == 0)
-      warn("it has dropped late records: raise `grace`, or name a `late` topic");
+      warn("it has dropped late records: raise `grace`, or set late_records = \"keep\"");
   }
   mark.source_reached = source_reached(state);
   mark.held_since = held_since(state);
@@ -203,10 +203,7 @@ time_mark progress_tracker::marks(call_state& state) {
   }
   mark.is_direct = !actor.has_repartition_topic() && instance_.image
                    && instance_.image()->find_topic(metadata::repartition_topic(actor.definition.name)) != nullptr;
-  // The instance's own image is a client's, which has no level.
-  const auto catalog = actor.actors ? actor.actors->topics() : nullptr;
-  if (catalog && catalog->image->level() >= metadata::metadata_level::stored_time_floor)
-    state.time().outputs.store(mark);
+  mark.turns = state.time().outputs.turns().mark(steady_now(state));
   committed_ = mark;
   return mark;
 }

@@ -176,10 +176,9 @@ void task_runner::limit_open_calls(std::size_t memory_bytes) {
   const auto calls_max = half_bytes / scheduled_call_bytes;
   const auto& held_up = schedule_.held_up();
   state_.progress.open_calls_max = std::min(open_calls_max, calls_max) + std::min(held_up.calls, calls_max);
-  state_.progress.open_calls_max_bytes =
-      std::min(open_calls_max_bytes, half_bytes / 2)
-      + std::min({held_up.bytes, static_cast<std::size_t>(actor.store_limit_bytes()),
-                  actor.store == metadata::actor_store::disk ? SIZE_MAX : half_bytes});
+  state_.progress.open_calls_max_bytes = std::min(open_calls_max_bytes, half_bytes / 2)
+                                         + std::min({held_up.bytes, static_cast<std::size_t>(actor.store_limit_bytes()),
+                                                     state_.stores.backend() != nullptr ? SIZE_MAX : half_bytes});
 }
 
 void task_runner::update_status() {

@@ -5,6 +5,7 @@
 #include "actors/worker/instance/instance.hpp"
 #include "actors/worker/instance/instance_reads.hpp"
 #include "actors/worker/instance/queue_worker.hpp"
+#include "actors/worker/placement/failed_topic.hpp"
 #include "actors/worker/placement/ownership.hpp"
 #include "actors/worker/placement/stall_watch.hpp"
 #include "actors/worker/placement/standbys.hpp"
@@ -64,6 +65,8 @@ public:
         self_->quit(down.reason);
     });
     self_->send(views, view_subscription{caf::actor_cast<view_subscriber>(self_), topics_of(*actor_)});
+    place_stores();
+    actor_->failed_topic = failed_topic_.access();
     topics_.check();
     if (actor_->node && !actor_->definition.is_queue() && !actor_->definition.inputs.empty())
       stalls_.start();
@@ -91,6 +94,8 @@ public:
             self_->send(found->second.running, std::move(asked));
         },
         [this](caf::update_atom, const std::string& why) { step_aside(why); },
+        [this](caf::migrate_atom, std::int32_t number) { restart_on_disk(number); },
+        [this](caf::open_atom) { failed_topic_.open(*shared_image_->get()); },
         [this](const survey_query& query) { surveys_.request(query); },
         [this](event_time_active notice) {
           for (const auto& [number, one] : instances_)
@@ -198,6 +203,27 @@ private:
   }
 
   // --- instances ---
+
+  void place_stores() {
+    const auto& definition = actor_->definition;
+    actor_->stores = std::make_shared<store_places>(definition, [self = self_->address()](std::int32_t number) {
+      caf::anon_send(caf::actor_cast<caf::actor>(self), caf::migrate_atom_v, number);
+    });
+    if (definition.store != metadata::actor_store::automatic || !actor_->has_changelog())
+      return;
+    for (const auto& found : actor_->backends->list_closed())
+      if (found.actor == definition.name)
+        actor_->stores->set(found.instance, store_place::disk_if_large);
+  }
+
+  void restart_on_disk(std::int32_t number) {
+    spdlog::info("actor {}: instance {}: its state has outgrown store_max_bytes ({}), so it continues on disk",
+                 actor_->definition.name, number, actor_->definition.store_max_bytes);
+    standbys_.take(number);
+    if (instances_.contains(number))
+      release(number);
+    reconcile();
+  }
 
   /// Stops and starts instances until they match the owned partitions.
   void reconcile() {
@@ -416,6 +442,7 @@ private:
   standbys standbys_{self_, children_, actor_, [this] { announce(); }};
   stall_watch stalls_{self_, *actor_, {[this] { return shared_image_->get(); }, [this] { return watched_inputs(); }}};
   survey_batcher surveys_{self_, *actor_};
+  failed_topic failed_topic_{self_, *actor_};
   caf::error exit_reason_;
   status_entry slow_join_;
   bool has_assignment_ = false; ///< even an empty one
@@ -429,6 +456,8 @@ private:
 caf::actor spawn_placed_actor(placed_settings settings, std::function<void(const error&)> on_error) {
   auto& system = settings.cluster->system();
   settings.type = settings.type.for_options(settings.definition.options);
+  if (!settings.backends) // a job has no disk
+    settings.definition.store = metadata::actor_store::memory;
   if (settings.repartitions()) {
     settings.definition.inputs.push_back(metadata::repartition_topic(settings.definition.name));
     settings.definition.guarantee = metadata::actor_guarantee::exactly_once; // or a store could count a record twice

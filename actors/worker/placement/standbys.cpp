@@ -74,7 +74,7 @@ void standbys::add(std::int32_t instance, topic_id changelog) {
   auto spawn = [this, instance, &one]() -> result<caf::actor> {
     one.copy = std::make_shared<restorer>(actor_, instance, one.changelog);
     one.running = spawn_state_to_block<actor_standby>(
-        self_->system(), actor_->blocks_on_disk(),
+        self_->system(), actor_->blocks_on_disk(instance),
         standby_settings{actor_, instance, one.copy, one.status, caf::actor{self_}});
     return one.running;
   };

@@ -17,6 +17,11 @@ public:
 
   /// Whether the actor may use those of its topics that exist. It is false while that is being found out.
   bool check(const metadata::image_ptr& image);
+  /// Likewise for one topic, which the actor does not need in order to start.
+  bool check(const metadata::image_ptr& image, metadata::topic_role role) {
+    image_ = image;
+    return may_use(role);
+  }
   /// Why it may not, or errc::none.
   const error& obstacle() const { return obstacle_; }
 

@@ -255,7 +255,7 @@ private:
 
   bool is_waiting_for_operator(const instance_name& name) const {
     auto found = wanted_.find(name.actor);
-    if (found == wanted_.end() || found->second.store != metadata::actor_store::disk)
+    if (found == wanted_.end() || found->second.store == metadata::actor_store::memory)
       return false;
     return found->second.paused || std::ranges::any_of(report_.instances, [&](const auto& one) {
              return one.actor == name.actor && (one.instance == name.instance || one.instance == no_instance);

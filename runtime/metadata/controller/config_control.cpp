@@ -216,7 +216,7 @@ std::int64_t incarnation_after(draft& decision, const config_overrides& before, 
   const auto has_older_letters = before.contains("dead.letter.topic");
   if (decision.image()->level() < metadata_level::recorded_owners || has_older_letters || wanted.is_queue())
     return 0;
-  if (wanted.incarnation != 0 || wanted.dead_letter_topic.empty())
+  if (wanted.incarnation != 0 || !wanted.may_have_letters())
     return wanted.incarnation;
   return static_cast<std::int64_t>(1 + decision.random().below(incarnations));
 }
@@ -374,6 +374,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return {errc::invalid_config, "retry.for.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (actor->max_wait_ms > 0 && image().level() < metadata_level::limited_waits)
       return {errc::invalid_config, "max.wait.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
+    if (actor->late_records == actor_late_records::keep && image().level() < metadata_level::late_letters)
+      return {errc::invalid_config, "late.records requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     actor->incarnation = incarnation_after(into(), owner.current, *actor);

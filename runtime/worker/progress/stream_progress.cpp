@@ -144,10 +144,22 @@ void stream_progress::set_upstream_size(std::size_t size) {
   upstream_.resize(size);
   for (auto* of : {&intake_, &handled_, &events_})
     if (of->policy.awaits_upstream)
-      for (auto& one : of->rounds) {
-        one.stage = 0;
-        one.goals = {};
-      }
+      for (auto& one : of->rounds)
+        one.start_again();
+}
+
+/// A round may have passed the actor to which such a turn goes. Idleness may move the watermark as far as the round's
+/// own time, so all turns up to that time count.
+void stream_progress::follow_turns(const input_survey& survey, wall_instant now) {
+  const auto earliest = turns_.add(survey.turns);
+  if (!earliest)
+    return;
+  for (auto& one : events_.rounds) {
+    const auto is_awaited = *earliest <= as_event_time(one.start.began) || earliest <= one.start.times->latest;
+    const auto has_waited_enough = settings_.max_wait_ms && now - one.start.began >= *settings_.max_wait_ms;
+    if (is_awaited && !has_waited_enough && one.stage < upstream_.size())
+      one.start_again();
+  }
 }
 
 partition_offsets stream_progress::ends() const {
@@ -179,6 +191,7 @@ std::optional<intake_round> stream_progress::add(const round_start& start, const
   if (own.has_ask)
     ask_peer_patience_ms_ = own.exchanges_records ? ask_forwarder_patience_ms : ask_patience_ms;
   update_stages(start, survey, own);
+  follow_turns(survey, start.began);
 
   if (!start.rescale_stage) {
     handled_.begin({.began = start.began, .awaits_peers = start.awaits_peers});

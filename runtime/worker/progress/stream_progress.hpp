@@ -20,6 +20,7 @@
 #pragma once
 
 #include "runtime/worker/intake/intake.hpp"
+#include "runtime/worker/progress/cycle_turns.hpp"
 #include "runtime/worker/progress/progress_stage.hpp"
 #include "runtime/worker/time/progress_times.hpp"
 
@@ -35,6 +36,7 @@ struct input_survey {
   std::optional<std::vector<progress_stage>> upstream{};   ///< empty: the survey did not read it
   std::string hidden_actor{};                              ///< an upstream actor that the ACLs hide
   bool lacks_commits = false;
+  turn_marks turns{}; ///< of the upstream
 };
 
 /// What the instance has noted before a survey.
@@ -117,6 +119,8 @@ private:
     std::size_t stage = 0; ///< the index in stages_for() of the one that it is in
     stage_goals goals{};
     open_times open{}; ///< of the stages that it has passed
+
+    void start_again() { *this = {std::move(start)}; }
   };
   struct series {
     round_policy policy;
@@ -134,6 +138,7 @@ private:
   void update(progress_stage& stage, progress_stage found) const;
   bool has_stood_still(const progress_gauge& before, const progress_gauge& gauge) const;
   void set_upstream_size(std::size_t size);
+  void follow_turns(const input_survey& survey, wall_instant now);
 
   void advance_time(occasion cause);
   /// Returns the latest round that has ended.
@@ -156,6 +161,7 @@ private:
   series handled_;
   series events_;
 
+  turn_watch turns_;
   progress_times reached_;
   std::vector<std::string> warnings_;
   std::optional<steady_instant> surveyed_;           ///< when the last survey was added

@@ -26,6 +26,8 @@ public:
                                                       topic_id changelog, std::int64_t wall_ms);
 
   offset next() const noexcept { return next_; }
+  std::size_t size_bytes() const noexcept { return stores_.size_bytes(); }
+  bool is_on_disk() const noexcept { return backend_ != nullptr; }
   /// Why a copy on disk was started again; empty if it was not.
   const std::string& discarded_because() const noexcept { return discarded_because_; }
   bool is_usable(topic_id changelog, std::int64_t wall_ms) const;

@@ -1,4 +1,4 @@
-// Where an instance with `store = "disk"` keeps its committed state: an ordered map of bytes. The changelog is the
+// Where an instance on disk keeps its committed state: an ordered map of bytes. The changelog is the
 // truth and this is a cache, so it may lose its latest writes, or everything, as long as each write is atomic.
 #pragma once
 

@@ -13,6 +13,15 @@ struct open_window {
   friend bool operator==(const open_window&, const open_window&) = default;
 };
 
+/// The outputs that an instance has sent round a cycle; see cycle_turns.hpp.
+struct turn_mark {
+  std::int64_t count = 0;
+  std::int64_t forgotten = 0;              ///< `earliest` says nothing about this many of the first ones
+  std::optional<event_instant> earliest{}; ///< the lowest timestamp among the others
+
+  friend auto operator<=>(const turn_mark&, const turn_mark&) = default;
+};
+
 struct time_mark {
   // Set by watermark::marks().
   std::optional<event_instant> latest{};        ///< the latest time of a record that counts
@@ -32,9 +41,7 @@ struct time_mark {
   std::int64_t dropped_epoch = 0;               ///< the restart_epoch under which those were counted
   bool is_direct = false;                       ///< its repartition topic exists, but it no longer reads that
 
-  // Set by output_rules::store(), from metadata.version 15 on.
-  std::optional<event_instant> cycling_since{}; ///< when it has first sent a record round a cycle
-  std::optional<event_instant> output_floor{};  ///< no output inherits an earlier time
+  turn_mark turns{}; ///< from metadata.version 16 on
 
   friend bool operator==(const time_mark&, const time_mark&) = default;
 };

@@ -150,6 +150,7 @@ CAF_TEST(delivered replies take no room of the state and have a bound of their o
   backlog_cluster cluster;
   auto pages = script_actor("pages", {"in"}, {},
                             "function handle(record, state) state.seen = true return ('x'):rep(890000) end");
+  pages.store = actor_store::memory;
   pages.store_max_bytes = 100'000;
   cluster.define(pages);
   for (int number = 0; number < 45; ++number)

@@ -34,6 +34,7 @@ function handle(record, state)
   troupe.send("out", record)
 end
 function expired(timer, state) troupe.delete() end)");
+    unique.store = actor_store::memory;
     unique.store_max_bytes = 20'000; // for about 70 keys, and 25 are live
     cluster.define(unique);
     cluster.settle();
@@ -192,6 +193,28 @@ end
 function expired(timer, state) troupe.send("out", "all", timer.key) end)"));
     cluster.settle();
     CAF_CHECK_EQUAL(cluster.values("out"), lines{"0"});
+  }
+}
+
+CAF_TEST(by default no record overtakes one that an earlier actor has yet to pass on) {
+  for (const auto is_turned_off : {false, true}) {
+    backlog_cluster cluster;
+    auto parser = script_actor("parser", {"dead"}, {"mid"}, passing_script("mid"));
+    parser.paused = true;
+    cluster.define(parser);
+    auto shop = script_actor("shop", {"in", "mid"}, {"out"},
+                             "function handle(record, state) troupe.send('out', '', record.value) end");
+    if (is_turned_off)
+      shop.wait_for_upstream = false;
+    cluster.define(shop);
+    cluster.write("dead", {{"o1", "order"}});
+    cluster.advance(1s);
+    cluster.write("in", {{"o1", "payment"}});
+    cluster.advance(5s);
+    parser.paused = false;
+    cluster.define(parser);
+    cluster.settle();
+    CAF_CHECK_EQUAL(cluster.values("out"), (is_turned_off ? lines{"payment", "order"} : lines{"order", "payment"}));
   }
 }
 

@@ -11,6 +11,91 @@
 using namespace troupe;
 using namespace troupe::test::backlog;
 
+namespace {
+
+/// Reports each record when it enters, and again when it has come back 30 times.
+std::string rounds_script(const std::string& next) {
+  return R"(
+function handle(record)
+  local hops = record.value.hops or 0
+  if hops % 30 == 0 then troupe.send("out", "all", {}) end
+  if hops < 30 then troupe.send(")"
+         + next + R"(", record.key, {hops = hops + 1}) end
+end)";
+}
+
+lines counts_of_windows(backlog_cluster& cluster) {
+  lines counts;
+  for (const auto& value : cluster.values("sums"))
+    counts.push_back(nlohmann::json::parse(value).at("count").dump());
+  return counts;
+}
+
+} // namespace
+
+CAF_TEST(a record keeps its time round a cycle and its window waits for it) {
+  for (const std::string next : {"in", "mid"}) {
+    backlog_cluster cluster;
+    cluster.define(script_actor("saga", {"in"}, {next, "out"}, rounds_script(next)));
+    cluster.define(script_actor("partner", {"mid"}, {"in"}, passing_script("in")));
+    cluster.define(windows_actor());
+    cluster.advance(3s);
+    for (const auto minutes : {40, 30, 20})
+      cluster.add("k", minutes * minute_ms);
+    cluster.flush();
+    cluster.advance(30s);
+    CAF_CHECK_EQUAL(counts_of_windows(cluster), (lines{"2", "2"}));
+    CAF_CHECK_EQUAL(cluster.counted(), 6);
+  }
+}
+
+CAF_TEST(windows close behind a cycle that is never empty) {
+  backlog_cluster cluster;
+  auto saga = script_actor("saga", {"in"}, {"in", "out"}, rounds_script("in"));
+  saga.commit_interval_ms = 50; // so each record goes round for 1.5 s
+  cluster.define(saga);
+  auto windows = windows_actor();
+  windows.options = {{"window", "1s"}, {"grace", "0s"}, {"idle", "0s"}};
+  cluster.define(windows);
+  cluster.advance(3s);
+  for (int number = 0; number < 100; ++number) {
+    cluster.writer.send("in", {.key = "k", .value = "{}"});
+    cluster.advance(200ms);
+  }
+  CAF_CHECK_GREATER_OR_EQUAL(cluster.values("sums").size(), 12U);
+  cluster.advance(5s);
+  CAF_CHECK_EQUAL(cluster.counted(), 200);
+}
+
+CAF_TEST(one turn of a cycle changes the time of no other record) {
+  backlog_cluster cluster;
+  cluster.define(windows_actor());
+  cluster.define(script_actor("a", {"in"}, {"in", "out"}, R"(
+function handle(record) troupe.send(record.key == "retry" and "in" or "out", "k", {}) end)"));
+  const std::vector ages_ms{minute_ms, 10 * minute_ms, 30 * minute_ms};
+  for (const auto age_ms : ages_ms) {
+    cluster.add(age_ms == minute_ms ? "retry" : "k", age_ms);
+    cluster.settle();
+  }
+  CAF_CHECK_EQUAL(cluster.ages_ms("out"), ages_ms);
+}
+
+CAF_TEST(a delay counts from the arrival unless it is told where the time is) {
+  for (const auto has_time_option : {false, true}) {
+    backlog_cluster cluster;
+    actor_definition delay{
+        .name = "a", .type = "delay", .inputs = {"in"}, .outputs = {"out"}, .options = {{"after", "20s"}}};
+    if (has_time_option)
+      delay.options["time_header"] = "at"; // for a record without it, the timestamp applies
+    cluster.define(delay);
+    cluster.add("k", hour_ms);
+    cluster.advance(15s);
+    CAF_CHECK_EQUAL(cluster.values("out").size(), has_time_option ? 1U : 0U);
+    cluster.advance(10s);
+    CAF_CHECK_EQUAL(cluster.values("out").size(), 1U);
+  }
+}
+
 CAF_TEST(windows count what has gone round a cycle and what is imported after it) {
   backlog_cluster cluster;
   cluster.define(script_actor("saga", {"in"}, {"in", "out"}, R"(
@@ -65,31 +150,18 @@ CAF_TEST(LogAppendTime gives a whole record the time of the clock) {
   }
 }
 
-CAF_TEST(a cycle keeps its times if no windows follow or if its definition asks for that) {
+CAF_TEST(a cycle keeps its times whether or not windows follow) {
   for (const auto has_windows : {false, true}) {
     backlog_cluster cluster;
     auto saga = script_actor("saga", {"in"}, {"in", "out"}, R"(
 function handle(record, state) troupe.send(record.value == "back" and "out" or "in", record.key, "back") end)");
-    if (has_windows) {
-      saga.timestamps = actor_timestamps::input;
+    if (has_windows)
       cluster.define(windows_actor());
-    }
     cluster.define(saga);
     cluster.add("t", hour_ms);
     cluster.settle();
     CAF_CHECK_EQUAL(cluster.ages_ms("out"), std::vector{hour_ms});
   }
-}
-
-CAF_TEST(a cycle that no record takes changes no time) {
-  backlog_cluster cluster;
-  cluster.define(windows_actor());
-  cluster.define(script_actor("a", {"in"}, {"in", "out"}, passing_script("out")));
-  const std::vector ages_ms{10 * minute_ms, 30 * minute_ms, 20 * minute_ms};
-  for (const auto age_ms : ages_ms)
-    cluster.add("k", age_ms);
-  cluster.settle();
-  CAF_CHECK_EQUAL(cluster.ages_ms("out"), ages_ms);
 }
 
 CAF_TEST(windows count what is imported after a time that was refused) {
@@ -100,6 +172,7 @@ CAF_TEST(windows count what is imported after a time that was refused) {
     cluster.add("k", age_ms);
     cluster.settle();
   }
+  CAF_CHECK_EQUAL(cluster.ages_ms("out").at(1), 30 * minute_ms);
   CAF_CHECK_EQUAL(cluster.counted(), 2);
 }
 

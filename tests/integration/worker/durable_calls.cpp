@@ -242,7 +242,7 @@ CAF_TEST(a rate is for the whole actor wherever its calls are) {
 
 CAF_TEST(at the limit of idempotency keys only new ones are refused) {
   shop cluster;
-  cluster.place([](auto& actor) { actor.store_max_bytes = 1'024; });
+  cluster.place([](auto& actor) { actor.store = actor_store::memory, actor.store_max_bytes = 1'024; });
   producer writer{cluster.client()};
   for (int i = 0; i < 20; ++i)
     writer.send(

@@ -305,7 +305,7 @@ CAF_TEST(dropped late records are reported until a restart of the actor) {
     cluster.advance(2s);
     return cluster.instances("a").at(0).dropped_late_records;
   };
-  cluster.place();
+  cluster.place([](auto& actor) { actor.late_records = actor_late_records::drop; });
   cluster.put({0, 70, 1});
   CAF_CHECK_EQUAL(dropped(), 1U);
   CAF_REQUIRE(application_support::close_windows(cluster.admin, "a"));

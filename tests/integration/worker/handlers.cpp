@@ -126,8 +126,10 @@ CAF_TEST(mistakes in the definition are reported and lose nothing) {
   cluster.write("in", {{"x", ""}, {std::string(5'000, 'k'), ""}});
   cluster.place([](auto& actor) { actor.outputs = {"dead"}; });
   CAF_CHECK(cluster.reports("topic 'out' is not among the actor's outputs"));
-  cluster.place(
-      [](auto& actor) { actor.outputs = {"out"}, actor.store_max_bytes = 4'096, actor.dead_letter_topic = "dead"; });
+  cluster.place([](auto& actor) {
+    actor.store = actor_store::memory, actor.outputs = {"out"}, actor.store_max_bytes = 4'096,
+    actor.dead_letter_topic = "dead";
+  });
   CAF_CHECK(cluster.reports("store 'counts' is full: raise store_max_bytes"));
   cluster.advance(1s);
   CAF_CHECK(cluster.committed() == 1 && cluster.contents("dead").empty());

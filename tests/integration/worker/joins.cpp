@@ -41,7 +41,8 @@ CAF_TEST(a join finds every pair of records that are not late) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     random_source random{seed};
     // It has room for the records of a few windows only.
-    testing::test_handler handler{pairing{}, {.inputs = {"left", "right"}, .store_max_bytes = 10'000}};
+    testing::test_handler handler{
+        pairing{}, {.inputs = {"left", "right"}, .store_max_bytes = 10'000, .store = actor_store::memory}};
     std::vector<joined_record> accepted;
     std::int64_t watermark_ms = 0;
     std::size_t late = 0;

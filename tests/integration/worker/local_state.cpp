@@ -33,6 +33,13 @@ bool has_warm_standbys(shop& cluster, std::size_t count) {
   });
 }
 
+std::vector<std::pair<std::string, std::string>> distinct_keys(int count) {
+  std::vector<std::pair<std::string, std::string>> records;
+  for (int key = 0; key < count; ++key)
+    records.emplace_back(std::to_string(key), "");
+  return records;
+}
+
 /// Only a copy that has read them already can restore after this.
 void delete_changelog_records(shop& cluster) {
   const admin_client::resource changelog{.name = "a-changelog"};
@@ -55,6 +62,59 @@ CAF_TEST(a restart reads only the end of the changelog) {
   cluster.write("in", {{"x", ""}});
   CAF_REQUIRE(cluster.commits(5));
   CAF_CHECK(cluster.contents("out").back() == "x=2");
+}
+
+CAF_TEST(state that outgrows memory continues on disk and stays there through a kill) {
+  shop cluster;
+  cluster.place([](auto& actor) { actor.store_max_bytes = 1'000; });
+  cluster.write("in", distinct_keys(40));
+  CAF_REQUIRE(cluster.commits(40));
+  cluster.advance(3s);
+  CAF_CHECK(cluster.instances("a").at(0).restarts == 0 && cluster.instances("a").at(0).last_error.empty());
+  delete_changelog_records(cluster);
+  cluster.kill("n1");
+  cluster.start("n1");
+  cluster.write("in", {{"0", ""}});
+  CAF_REQUIRE(cluster.commits(41));
+  CAF_CHECK_EQUAL(cluster.contents("out").back(), "0=2");
+}
+
+CAF_TEST(counts are exact if a node is killed while state moves to disk) {
+  for (std::int64_t kill_after_ms = 0; kill_after_ms < 40; kill_after_ms += 4) {
+    shop cluster{{.nodes = "{count = 3}"}};
+    cluster.place([=](auto& actor) {
+      actor.store_max_bytes = 1'000;
+      actor.standbys = kill_after_ms / 4 % 2;
+    });
+    CAF_REQUIRE(cluster.reaches(instance_state::running));
+    const auto host = cluster.places().at(0);
+    cluster.write("in", distinct_keys(40));
+    cluster.advance(std::chrono::milliseconds{kill_after_ms});
+    cluster.kill(host);
+    cluster.write("in", distinct_keys(40));
+    CAF_REQUIRE(cluster.commits(80));
+    cluster.advance(3s);
+    const auto counted = cluster.contents("out");
+    CAF_CHECK_EQUAL(counted.size(), 80U);
+    CAF_CHECK_EQUAL(std::ranges::count_if(counted, [](const auto& line) { return line.ends_with("=2"); }), 40);
+    cluster.damage_state(cluster.places().at(0)); // only an instance on disk notices that
+    cluster.write("in", {{"new", ""}});
+    CAF_CHECK(cluster.reports("cannot use the local state"));
+  }
+}
+
+CAF_TEST(state returns to memory once it fits there) {
+  shop cluster;
+  cluster.place([](auto& actor) { actor.store_max_bytes = 1'000; });
+  cluster.write("in", distinct_keys(40));
+  CAF_REQUIRE(cluster.commits(40));
+  cluster.advance(3s);
+  cluster.place([](auto& actor) { actor.store_max_bytes = 100'000; });
+  cluster.advance(3s);
+  cluster.damage_state("n1");
+  cluster.write("in", {{"0", ""}, {"new", ""}});
+  CAF_REQUIRE(cluster.commits(42));
+  CAF_CHECK_EQUAL(cluster.instances("a").at(0).last_error, "");
 }
 
 CAF_TEST(damaged local state is restored from the changelog) {

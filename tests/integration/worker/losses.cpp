@@ -88,6 +88,7 @@ CAF_TEST(unreadable state and our own limits make no dead letter) {
     writer.send("in", {.value = faults[i].first, .partition = i});
   cluster.place([](auto& actor) {
     actor.dead_letter_topic = "dead", actor.options = {{"limit", "many"}}, actor.store_max_bytes = 8'000;
+    actor.store = actor_store::memory;
   });
   cluster.advance(3s);
   CAF_CHECK(cluster.contents("dead").empty() && cluster.committed() == 0);
@@ -252,7 +253,9 @@ CAF_TEST(a full store recovers once its timer has expired entries) {
   for (const auto& type : {handler_type{expiring{}}, handler_type{expiring_with_flush{}}}) {
     shop cluster{{type}};
     cluster.write("in", numbered(15));
-    cluster.place([](auto& actor) { actor.store_max_bytes = 1'300, actor.dead_letter_topic = "dead"; });
+    cluster.place([](auto& actor) {
+      actor.store = actor_store::memory, actor.store_max_bytes = 1'300, actor.dead_letter_topic = "dead";
+    });
     CAF_CHECK(cluster.reports("store 'seen' is full"));
     cluster.advance(45s);
     CAF_CHECK(cluster.committed() == 15 && cluster.contents("dead").empty());

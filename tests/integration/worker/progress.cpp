@@ -163,7 +163,7 @@ CAF_TEST(an idempotency key outlasts a pause and a blocked record) {
 
 CAF_TEST(a record that waits for room among the idempotency keys does not keep them from expiring) {
   metering cluster;
-  cluster.place([](auto& actor) { actor.store_max_bytes = 1'024; });
+  cluster.place([](auto& actor) { actor.store = actor_store::memory, actor.store_max_bytes = 1'024; });
   producer writer{cluster.client()};
   for (int i = 0; i < 25; ++i)
     writer.send("in", {"ada", "record", {{idempotency_header, std::string(700, 'k') + std::to_string(i)}}});

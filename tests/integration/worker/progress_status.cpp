@@ -118,7 +118,7 @@ CAF_TEST(failing calls and waiting keys are reported after a minute) {
   CAF_CHECK_EQUAL(cluster.status_after(15s), "");
 }
 
-CAF_TEST(late records are reported only if they are dropped) {
+CAF_TEST(late records are reported unless they go to a late topic) {
   watched cluster;
   is_service_down = false;
   cluster.write("in", {{"ada", "window"}});
@@ -126,7 +126,10 @@ CAF_TEST(late records are reported only if they are dropped) {
   writer.send("in", {.key = "ada", .value = "window with a late topic", .timestamp = 1});
   CAF_CHECK_EQUAL(cluster.status_after(3s), "");
   writer.send("in", {.key = "ada", .value = "window", .timestamp = 1});
-  CHECK_CONTAINS(cluster.status_after(1s), "has dropped late records (1)");
+  CHECK_CONTAINS(cluster.status_after(1s), "has dead letters");
+  cluster.place([](auto& actor) { actor.late_records = actor_late_records::drop; });
+  writer.send("in", {.key = "ada", .value = "window", .timestamp = 1});
+  CHECK_CONTAINS(cluster.status_after(3s), "has dropped late records (1)");
   CHECK_CONTAINS(cluster.metrics_text(), "late_records_dropped_total{actor=\"a\"} 1");
 }
 

@@ -129,7 +129,7 @@ def a_full_table_of_idempotency_keys_is_temporary():
         file = node.folder / "small.toml"
         file.write_text(
             '[[topic]]\nname = "small"\n[[actor]]\nname = "small"\ntype = "lua"\ninputs = ["small"]\n'
-            'store_max_bytes = "1MiB"\noptions.script = "function handle(record, state) end"\n'
+            'store = "memory"\nstore_max_bytes = "1MiB"\noptions.script = "function handle(record, state) end"\n'
         )
         node.run("apply", file, deadline_s=90)
         target, body = f"/actors/small/{'k' * 30_000}?timeout=60s", "1"  # each entry holds the key

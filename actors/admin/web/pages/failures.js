@@ -53,7 +53,7 @@ export function FailuresPage({ name, queue }) {
   const actions = poll.data?.letters.length ? [lettersAction({ name, queue }, "Replay"), lettersAction({ name, queue }, "Skip")] : null;
   const owner = h("a", { href: pageUrl(queue ? "queue" : "actor", { name }) }, name);
   return page(`Failures of ${name}`, actions, loaded(poll, ({ topic, letters, has_more: hasMore }) => (topic ? [
-    h("div", { class: "labelled" }, note(["The dead letters of ", owner, " are in"]), queue && !letters.length ? h("span", null, topic) : link("topic", topic)), // a queue's first letter creates its topic
+    h("div", { class: "labelled" }, note(["The dead letters of ", owner, " are in"]), letters.length ? link("topic", topic) : h("span", null, topic)), // the first letter may create the topic
     card("Dead letters", letterTable(letters, open), hasMore && note("Only the oldest are shown.")),
     opened && h(RecordDialog, { topic, record: opened, onClose: () => open(null) }),
   ] : warning([owner, ` has no dead-letter topic, so it keeps no failed records. To keep them, set ${queue ? "errors.deadletterqueue.topic.name" : "dead_letter_topic"}.`]))));

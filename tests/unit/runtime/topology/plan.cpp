@@ -291,6 +291,29 @@ CAF_TEST(a stream is exactly once unless its results are outside the cluster) {
   CAF_CHECK(!is_exact(*metadata::parse_actor("a", {{"type", "any"}, {"guarantee", "at-least-once"}}), std::nullopt));
 }
 
+CAF_TEST(an actor with state waits for the actors that write one of its several inputs) {
+  std::map<std::string, metadata::actor_definition> all{{"parser", {"parser", "any", {"raw"}, {"t", "u"}}},
+                                                        {"partner", {"partner", "any", {"out"}, {"back"}}}};
+  auto waits = [&](std::vector<std::string> inputs, handler_traits traits = {}, std::vector<std::string> tables = {}) {
+    all["a"] = {
+        .name = "a", .type = "any", .inputs = std::move(inputs), .outputs = {"out"}, .tables = std::move(tables)};
+    return with_defaults(all["a"], {.traits = traits, .actors = &all}).wait_for_upstream == true;
+  };
+  CAF_CHECK(waits({"t", "direct"}) && waits({"t", "u"}) && waits({"direct"}, {.is_stateless = true}, {"t"}));
+  CAF_CHECK(!waits({"t"}) && !waits({"raw", "direct"}) && !waits({"direct", "back"}));
+  CAF_CHECK(!waits({"t", "direct"}, {.is_stateless = true}) && !waits({"t", "direct"}, {.closes_in_rounds = true}));
+}
+
+CAF_TEST(late records are kept by default once the cluster can store that) {
+  auto keeps = [](const defaults_context& context) {
+    return with_defaults({"a", "any", {"t"}}, context).uses_failed_topic();
+  };
+  CAF_CHECK(keeps({}) && keeps({.traits = handler_traits{.has_windows = true}}));
+  CAF_CHECK(!keeps({.level = metadata::metadata_level::lowest_served}));
+  CAF_CHECK(!keeps({.traits = handler_traits{.ignores_event_time = true}}));
+  CAF_CHECK(!keeps({.traits = handler_traits{.has_late_output = true}}));
+}
+
 CAF_TEST(an actor cannot use its own changelog) {
   for (const auto* key : {"inputs", "outputs", "dead.letter.topic"}) {
     CAF_CHECK(metadata::parse_actor("a", {{"type", "copy"}, {key, "b-changelog"}}).has_value());

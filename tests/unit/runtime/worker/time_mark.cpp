@@ -32,6 +32,11 @@ CAF_TEST(each member has the word that earlier releases read) {
   }
 }
 
+CAF_TEST(the turns round a cycle are stored and the floor of 0.9.0 is ignored) {
+  const time_mark time{.turns = {.count = 9, .forgotten = 4, .earliest = event_instant{7}}};
+  CAF_CHECK(parse_input_mark(to_metadata({.time = time}) + " cycled=5 floor=6").time == time);
+}
+
 CAF_TEST(the latest time of a commit by an earlier release counts) {
   CAF_CHECK(!input_mark{}.latest_event_time());
   CAF_CHECK(parse_input_mark(" time=7 seen=5").latest_event_time() == event_instant{7});
