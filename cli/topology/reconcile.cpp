@@ -279,6 +279,9 @@ result<void> mark_inherited_state(admin_client& admin, const topology::desired_s
     if (what.kind != "actor" || what.action != topology::change_action::create || !actual.topics.contains(changelog)
         || !may_have_changelog(desired.actors.at(what.name)))
       continue;
+    if (actual.topics.at(changelog).is_foreign)
+      what.details.push_back("warning: it does not start, because it does not own the existing topic " + changelog
+                             + "; delete that topic, or choose another name");
     auto inherits = inherits_state(admin, desired.actors.at(what.name));
     if (!inherits)
       return fail(std::move(inherits));

@@ -114,7 +114,12 @@ private:
         return fail(std::move(replaced));
       if (!replaced->claimant.empty())
         return tl::unexpected<error>(foreign_topic_error(*replaced, to_, role));
-      if (!has_copy_ && (replaced->is == kind::foreign || replaced->is == kind::unverified))
+      // What an earlier rename has left in a topic was copied then. check_new_name() has looked at the changelog.
+      auto is_free = replaced->is == kind::foreign ? is_retired_topic(admin_, to_, role)
+                                                   : result<bool>{replaced->is != kind::unverified};
+      if (!is_free)
+        return fail(std::move(is_free));
+      if (!has_copy_ && !*is_free)
         return fail(errc::invalid_argument,
                     "the topic '" + replaced->topic->name + "' already has data: delete it, or choose another name");
       copied_roles_.insert(role);

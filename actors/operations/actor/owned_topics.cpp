@@ -14,14 +14,21 @@ namespace troupe::operations {
 
 namespace {
 
-/// Nothing for a user who may not describe the configs.
-result<std::optional<bool>> has_recorded_owner(admin_client& admin, const std::string& topic) {
+/// Empty if the topic has none. Nothing for a user who may not describe the configs.
+result<std::optional<std::string>> read_owner_value(admin_client& admin, const std::string& topic) {
   const auto configs = admin.describe_configs({.name = topic});
   if (!configs && configs.error() == errc::permission_denied)
     return std::nullopt;
   return configs.map([](const std::vector<admin_client::config_entry>& all) {
     const auto owner = std::ranges::find(all, metadata::owner_key, &admin_client::config_entry::name);
-    return std::optional{owner != all.end() && metadata::is_current_owner(owner->value.value_or(""))};
+    return std::optional{owner == all.end() ? std::string{} : owner->value.value_or("")};
+  });
+}
+
+/// Nothing for a user who may not describe the configs.
+result<std::optional<bool>> has_recorded_owner(admin_client& admin, const std::string& topic) {
+  return read_owner_value(admin, topic).map([](const std::optional<std::string>& value) {
+    return value ? std::optional{metadata::is_current_owner(*value)} : std::nullopt;
   });
 }
 
@@ -233,6 +240,12 @@ result<void> retire_owned_topic(admin_client& admin, const std::string& actor, m
   if (stored.error() == errc::permission_denied || stored.error() == errc::topic_authorization_failed)
     return hidden_topic_error("AlterConfigs", topic, "to record that the actor no longer uses it");
   return fail(stored.error().code, "cannot change the owner of topic '" + topic + "': " + stored.error().detail);
+}
+
+result<bool> is_retired_topic(admin_client& admin, const std::string& actor, metadata::topic_role role) {
+  return read_owner_value(admin, metadata::owned_topic(actor, role)).map([&](const std::optional<std::string>& value) {
+    return value == metadata::retired_owner_value(actor, role);
+  });
 }
 
 result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,

@@ -41,6 +41,9 @@ result<void> check_no_other_writer(admin_client& admin, const std::string& actor
 result<void> retire_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
                                 bool validate_only);
 
+/// Whether retire_owned_topic() has marked the existing topic.
+result<bool> is_retired_topic(admin_client& admin, const std::string& actor, metadata::topic_role role);
+
 /// Creates the topic of this role with `settings`, whose name and owner are replaced. A cluster that cannot record
 /// owners gets it without one.
 result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
