@@ -49,6 +49,8 @@ public:
         if (!open.gauges.empty())
           return fail(errc::busy, describe(open));
       }
+      if (stages && awaits_newer_record_ && observe_.awaits_newer_record)
+        observe_.awaits_newer_record(actor_.name);
       return stages.map([](const auto&) {});
     });
   }
@@ -62,8 +64,8 @@ private:
       const auto cause = lacks_permission(done.error()) ? done.error().detail : find_blockage();
       if (cause.empty())
         blocked.restart();
-      if (cause.empty() && observe_)
-        observe_(actor_);
+      if (cause.empty() && observe_.is_waiting)
+        observe_.is_waiting(actor_);
       if (blocked.has_expired() || !timer_.pause(catch_up_poll_ms))
         return fail(errc::busy,
                     "actor '" + actor_.name + "' has not caught up: " + (cause.empty() ? done.error().detail : cause));
@@ -154,6 +156,8 @@ private:
       return fail(std::move(found));
     ends.insert(listed.ends.begin(), listed.ends.end());
     auto work = ask_instances();
+    awaits_newer_record_ =
+        work && std::ranges::any_of(*work, [](const auto& one) { return one.second.awaits_newer_record; });
     unanswered_ = work ? error{} : work.error();
     if (work)
       view.work = std::move(*work);
@@ -200,6 +204,7 @@ private:
   const poll_timer& timer_;
   const wait_observer& observe_;
   std::optional<bool> has_replay_topic_;
+  bool awaits_newer_record_ = false;
   error unanswered_; ///< why the instances have not reported their work
 };
 

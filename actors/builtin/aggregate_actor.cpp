@@ -33,6 +33,8 @@ public:
     std::ranges::replace(name, worker::state_name_separator, '.');
     if (options.window.count() > 0)
       windows_.emplace(std::move(name), options.window, options.advance, options.closing);
+    if (windows_ && !read.has("idle"))
+      windows_->idle_only_when_live();
     if (windows_)
       windows_->apply_options(in);
   }

@@ -51,14 +51,21 @@ private:
 int wait_for_actors(const actor_wait_arguments& arguments, const streams& to, admin_client& admin) {
   obstacle_reporter obstacles{to, admin};
   const auto give_up_ms = arguments.gives_up_at_timeout() ? arguments.connection.timeout_ms : arguments.give_up_ms;
-  const auto stages = application_support::await_actors(admin, arguments.names, give_up_ms,
-                                                        [&](const auto& actor) { obstacles.check(actor); });
+  std::set<std::string> with_open_windows;
+  const auto stages = application_support::await_actors(
+      admin, arguments.names, give_up_ms,
+      {.is_waiting = [&](const auto& actor) { obstacles.check(actor); },
+       .awaits_newer_record = [&](const std::string& name) { with_open_windows.insert(name); }});
   if (!stages)
     return report(to, stages.error());
   if (stages->empty())
     to.err << "the cluster has no actors\n";
   for (const auto& name : *stages)
     to.out << (arguments.is_json ? to_line(json{{"name", name}}) : "actor " + name + " has caught up\n");
+  for (const auto& name : with_open_windows)
+    to.err << "actor " << name
+           << " has windows of old records that stay open until a newer record arrives; if the import "
+           << "is complete, run `troupe actor close-windows " << name << "`\n";
   return exit_done;
 }
 
