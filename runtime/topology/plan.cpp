@@ -12,12 +12,17 @@
 #include "runtime/topology/node_ids.hpp"
 #include "runtime/topology/node_plan.hpp"
 #include "runtime/worker/placement/report.hpp"
+#include "runtime/worker/rescale/rescalable.hpp"
 
 #include <algorithm>
 
 namespace troupe::topology {
 
 namespace {
+
+std::string rescale_advice(const std::string& actor, const handler_traits& traits) {
+  return worker::may_store_by_key(traits) ? "; if it has any, it stops until `troupe actor rescale " + actor + "`" : "";
+}
 
 std::string value_in(const config_map& configs, const std::string& key, const std::string& otherwise = {}) {
   auto found = configs.find(key);
@@ -145,7 +150,8 @@ private:
     for (auto& [reader, actor] : actual_.actors)
       if (has_state_by_partition(actor, name, [this](const auto& log) { return actual_.topics.contains(log); })
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
-        what.discard("keys move to other instances of actor " + reader + ", but their state does not");
+        what.discard("keys move to other instances of actor " + reader + ", but their state does not"
+                     + rescale_advice(reader, traits_of(actual_.traits, reader)));
     plan_.changes.push_back({std::move(what), add_partitions{wanted}});
   }
 
@@ -372,7 +378,7 @@ private:
              changelog + " holds the state of " + std::to_string(stored)
                  + "; after a rescale or a rename, update the file. A new name would handle all input again"});
       if (instances != stored && !(instances && rescales(wanted)))
-        what.discard("keys move to other instances, but their state does not");
+        what.discard("keys move to other instances, but their state does not" + rescale_advice(wanted.name, traits));
     }
     if (existing && has_state(*existing))
       mark_unfit_state(*existing, wanted, what);
