@@ -21,6 +21,8 @@ struct aggregate_options {
   std::vector<field_path> time; ///< at most one
   time_parser times;
   null_rules nulls;
+  /// A declared actor gets options.unknown_zones = "fail" where this matters. One stored by release 0.9.0 lacks it.
+  bool reads_unknown_zones_as_utc = false;
 };
 
 handler_type aggregate_type();

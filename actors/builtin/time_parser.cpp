@@ -187,6 +187,11 @@ time_parser::time_parser(option_reader& read)
                                "milliseconds, microseconds and nanoseconds");
 }
 
+void time_parser::tolerate_unknown_zones(std::function<void(const std::string&)> report) {
+  if (!format_.empty() && !unit_digits_ && input_zone_.name().empty())
+    report_unknown_zone_ = std::move(report);
+}
+
 result<std::int64_t> time_parser::parse(std::string_view text, std::int64_t reference_ms) const {
   const auto reference_s = std::clamp<std::int64_t>(reference_ms / 1000, 0, year_10000_s);
   if (reference_s == last_reference_s_ && text == last_text_)
@@ -256,13 +261,14 @@ result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t
   if (!offset_s && !time.zone.empty() && !strings::equal_ignoring_case(time.zone, input_zone_.name())) {
     offset_s = fixed_offset_s(time.zone);
     // An abbreviation alone is ambiguous: CST is used in Chicago, Havana and Shanghai.
-    if (!offset_s)
-      offset_s = input_zone_.offset_named(time.zone, local_s);
-    if (!offset_s)
-      return fail(errc::invalid_argument,
-                  " has the unknown zone " + time.zone
-                      + "; set options.input_time_zone to the zone that uses this name, such as America/Los_Angeles "
-                        "for PST");
+    if (!offset_s && !(offset_s = input_zone_.offset_named(time.zone, local_s))) {
+      const auto problem = " has the unknown zone " + time.zone;
+      const std::string advice =
+          "; set options.input_time_zone to the zone that uses this name, such as America/Los_Angeles for PST";
+      if (!report_unknown_zone_)
+        return fail(errc::invalid_argument, problem + advice);
+      report_unknown_zone_("a time" + problem + ", and was read as UTC" + advice);
+    }
   }
   auto utc_s = [&] { return offset_s ? local_s - *offset_s : input_zone_.to_utc_s(local_s, reference_s); };
   while (!has_date && utc_s() > latest_s + time_of_day_ahead_max_s)

@@ -32,6 +32,9 @@ public:
   void expect_future_times() { expects_future_ = true; }
   /// parse() then returns a negative time instead of failing.
   void accept_times_before_1970() { accepts_negative_ = true; }
+  /// With a time_format and no zone in the options, reads an unknown zone name as UTC and calls `report`, instead of
+  /// failing.
+  void tolerate_unknown_zones(std::function<void(const std::string& problem)> report);
 
 private:
   std::optional<std::int64_t> parse_number(std::string_view text) const;
@@ -45,6 +48,7 @@ private:
   time_zone input_zone_;
   bool expects_future_ = false;
   bool accepts_negative_ = false;
+  std::function<void(const std::string&)> report_unknown_zone_;
   // Neighbouring records mostly have the same format, and often the same time.
   mutable std::vector<std::string> formats_;
   mutable std::string last_text_;
