@@ -13,8 +13,6 @@ namespace {
 
 /// Counting checks instead of time keeps a suspended process from blaming its handlers.
 constexpr int checks_per_handler_timeout = 8;
-/// The wall clock may be set while a timer waits, so it is read again after this long.
-constexpr std::int64_t wall_clock_check_ms = 60'000;
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
@@ -23,65 +21,6 @@ failure_policy failure_policy_of(const metadata::actor_definition& actor) {
           actor.restart_backoff_max_ms,
           actor.is_queue(),
           actor.max_attempts};
-}
-
-/// Says for each time whether it has come, and notes the earliest of those that have not.
-class due_check {
-public:
-  explicit due_check(const call_state& state)
-      : now_(steady_now(state)), wall_now_(wall_now(state)), expiry_now_(expiry_now(state)) {}
-
-  steady_instant now() const { return now_; }
-  std::optional<steady_instant> wake() const { return wake_; }
-
-  bool has_come(std::optional<steady_instant> due) {
-    if (due > now_)
-      wake_ = earlier_of(wake_, due);
-    return is_reached(due, now_);
-  }
-  bool has_come(std::optional<wall_instant> due) { return due && has_come_after(*due - wall_now_); }
-  /// By the clock for expiry, which is behind while the wall clock is in doubt.
-  bool has_expired(std::optional<wall_instant> due) { return due && has_come_after(*due - expiry_now_); }
-
-private:
-  bool has_come_after(std::int64_t remaining_ms) {
-    return has_come(std::optional{now_ + std::min(remaining_ms, wall_clock_check_ms)});
-  }
-
-  const steady_instant now_;
-  const wall_instant wall_now_;
-  const wall_instant expiry_now_;
-  std::optional<steady_instant> wake_;
-};
-
-/// For something that is due by the clock. If the input is not handled up to its time, a survey has to show that first.
-bool is_cleared(wall_instant due, const wall_bound& handled, progress_tracker* progress,
-                progress_tracker::urgency need) {
-  if (handled.covers(due))
-    return true;
-  progress->request_survey(need); // only a tracker sets a bound
-  return false;
-}
-
-/// Whether a timer, a result or an expiry is due by the wall clock or the steady one.
-bool is_due_by_clock(call_state& state, due_check& check, progress_tracker* progress, bool has_message) {
-  using enum progress_tracker::urgency;
-  auto& time = state.time();
-  const auto timer = time.tables.timer_due();
-  if (check.has_come(timer) && is_cleared(*timer, time.timers_cleared, progress, soon))
-    return true;
-  const auto request = time.tables.request_due();
-  if (check.has_expired(request) && is_cleared(*request, time.input_handled, progress, eventually))
-    return true;
-  return has_message || time.tables.has_result()
-         || check.has_come(to_instant<steady_instant>(state.timers.next_due_ms()))
-         || check.has_expired(time.tables.expiry_due(time.input_handled));
-}
-
-bool is_due_if_idle(instance_time& time, due_check& check, progress_tracker* progress) {
-  const auto due = time.event_time.idle_due();
-  return check.has_expired(due)
-         && is_cleared(*due, time.input_handled, progress, progress_tracker::urgency::eventually);
 }
 
 } // namespace
@@ -157,7 +96,7 @@ void handler_slot::start() {
                        .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
 }
 
-handler_slot::due_timers handler_slot::update_timers() {
+due_timers handler_slot::update_timers() {
   const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
   auto& time = state_->time();
   if (settings_.progress != nullptr)
@@ -165,15 +104,16 @@ handler_slot::due_timers handler_slot::update_timers() {
   if (state_->timers.size() == 0 && !time.tables.is_used())
     return {.is_due = has_message};
 
-  due_check check{*state_};
-  check.has_come(time.tables.waiting().release(check.now())); // the next retry, which lies ahead
-  due_timers due;
-  due.is_due = is_due_by_clock(*state_, check, settings_.progress, has_message) || time.tables.has_due_event()
-               || time.event_time.is_behind() || waiting_keys() != shown_waiting_keys_;
-  due.is_due_if_idle = is_due_if_idle(time, check, settings_.progress);
-  due.holds_records = time.tables.waiting().holds_records() || time.awaits_scan;
-  if (check.wake())
-    timer_.set(check.wake()->value());
+  auto due = advance_timers(time.tables, time.event_time, time,
+                            {.now = steady_now(*state_),
+                             .wall_now = wall_now(*state_),
+                             .expiry_now = expiry_now(*state_),
+                             .next_timer_in_memory = to_instant<steady_instant>(state_->timers.next_due_ms()),
+                             .has_message = has_message});
+  due.is_due |= waiting_keys() != shown_waiting_keys_;
+  if (due.survey) // only a tracker limits the timers
+    settings_.progress->request_survey(*due.survey);
+  timer_.set(to_ms(due.wake_at));
   return due;
 }
 

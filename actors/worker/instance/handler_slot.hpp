@@ -6,6 +6,7 @@
 #include "actors/worker/handler/handler_host.hpp"
 #include "runtime/worker/failures/instance_history.hpp"
 #include "runtime/worker/failures/trial_gate.hpp"
+#include "runtime/worker/instance/due_timers.hpp"
 #include "runtime/worker/instance/step_effects.hpp"
 
 namespace troupe::worker {
@@ -43,11 +44,6 @@ public:
   /// Only while it is not busy.
   call_state& state() { return *state_; }
 
-  struct due_timers {
-    bool is_due = false;
-    bool is_due_if_idle = false; ///< if there is no input to wait for
-    bool holds_records = false;
-  };
   /// Only while it is not busy. Hands the progress to the watermark and the timers first. If a timer is due later,
   /// events::wake follows then.
   due_timers update_timers();
