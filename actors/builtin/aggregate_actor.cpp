@@ -24,6 +24,8 @@ public:
     read.reject_unknown();
     read.require_valid();
     context_ = in;
+    if (options.reads_unknown_zones_as_utc)
+      options.times.tolerate_unknown_zones([this](const std::string& problem) { context_.report_problem(problem); });
     current_.emplace(message{}, options.nulls);
     needed_ = options.figures.fields();
     if (!options.time.empty() && std::ranges::count(needed_, options.time.front().steps, &field_path::steps) == 0)
@@ -197,6 +199,11 @@ aggregate_options::aggregate_options(option_reader& read, const std::vector<std:
   for (const auto* key : {"advance", "grace", "idle", "late", "time", "time_zone"})
     if (read.has(key) && !read.has("window"))
       read.reject(key, "needs options.window");
+  const auto unknown_zones = read.text("unknown_zones", "utc");
+  if (unknown_zones != "utc" && unknown_zones != "fail")
+    read.reject("unknown_zones", "must be fail or utc");
+  read.since(metadata_level::unknown_zones, {"unknown_zones"});
+  reads_unknown_zones_as_utc = unknown_zones == "utc";
   if (read.has("time") && time.size() != 1)
     read.reject("time", "takes one field");
   for (const auto* key : {"time_format", "input_time_zone"})
@@ -215,7 +222,7 @@ aggregate_options::aggregate_options(option_reader& read, const std::vector<std:
 handler_type aggregate_type() {
   return handler_type::from([] { return aggregate_actor{}; })
       .with_traits([](handler_traits& traits, const auto& options) {
-        static constexpr std::string_view tuning_options[] = {"grace", "idle", "late", "optional"};
+        static constexpr std::string_view tuning_options[] = {"grace", "idle", "late", "optional", "unknown_zones"};
         traits.closes_in_rounds = true;
         traits.is_self_contained = true;
         traits.state_depends_on_options = true;

@@ -37,6 +37,7 @@ enum class metadata_level : std::int16_t {
   assigned_homes = 16,       ///< a rescale makes a type without key_of() forward its records
   cycle_turns = 16,          ///< actors commit how early the records are that they send round a cycle
   late_letters = 16,         ///< actors have late.records
+  unknown_zones = 16,        ///< an aggregate has options.unknown_zones
   latest = 16,
 };
 

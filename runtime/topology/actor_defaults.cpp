@@ -45,6 +45,17 @@ void default_late_records(metadata::actor_definition& actor, const defaults_cont
     actor.late_records.default_to(metadata::actor_late_records::keep);
 }
 
+/// Only a format with %Z and no zone to look its names up in can have one read as UTC.
+void default_unknown_zones(metadata::actor_definition& actor, const defaults_context& context) {
+  auto& options = actor.options;
+  const auto format = options.find("time_format");
+  const auto reads_zone_names = format != options.end() && format->second.find("%Z") != std::string::npos;
+  const auto has_zone = options.contains("input_time_zone") || options.contains("time_zone");
+  const auto aggregates = context.traits && context.traits->windows_show_results;
+  if (aggregates && reads_zone_names && !has_zone && context.level >= metadata::metadata_level::unknown_zones)
+    options.try_emplace("unknown_zones", "fail");
+}
+
 } // namespace
 
 metadata::actor_definition with_defaults(metadata::actor_definition declared, const defaults_context& context) {
@@ -53,6 +64,7 @@ metadata::actor_definition with_defaults(metadata::actor_definition declared, co
   default_on_gap(declared, context);
   default_upstream_wait(declared, context);
   default_late_records(declared, context);
+  default_unknown_zones(declared, context);
   return declared;
 }
 
