@@ -182,6 +182,7 @@ CAF_TEST(older state stays where it is until a rescale repairs it) {
   CAF_REQUIRE(cluster.commits(3) && cluster.reaches(instance_state::running, 3));
   CAF_CHECK(cluster.run_until(
       [&] { return cluster.instances("a").at(other).last_error.find("rescale") != std::string::npos; }));
+  CHECK_CONTAINS(cluster.instances("a").at(other).problem, "troupe actor rescale a");
   CAF_CHECK(!cluster.admin.describe_topic("a-repartition"));
   const auto refusal = cluster.rescale({});
   CHECK_CONTAINS(refusal, "1 key has a state in several instances");
@@ -208,11 +209,51 @@ CAF_TEST(a topic of the user that has the reserved name keeps its records) {
   }
 }
 
-CAF_TEST(only a keyed type is rescaled) {
+CAF_TEST(added partitions stop an actor with stores until a rescale moves them) {
   divided cluster{counting{}};
   cluster.place();
-  CAF_REQUIRE(cluster.reaches(instance_state::running, 3));
-  CHECK_CONTAINS(cluster.rescale({.instances = 4}), "only an entity or a type with key_of()");
+  auto write_each_key = [&cluster](int partitions) { // as a producer with another partitioner than Java's
+    for (int key = 0; key < entity_count; ++key)
+      cluster.put(encoded(key), "", key % partitions);
+    CAF_REQUIRE(cluster.writer.flush());
+  };
+  write_each_key(3);
+  CAF_REQUIRE(cluster.commits(entity_count));
+  CAF_REQUIRE(cluster.admin.create_partitions({{"in", 5}}));
+  CAF_REQUIRE(cluster.reports("run `troupe actor rescale a`"));
+  write_each_key(3);
+  cluster.advance(2s);
+  write_each_key(5);
+  cluster.advance(5s);
+  CAF_CHECK_EQUAL(cluster.committed(), entity_count);
+  CHECK_CONTAINS(cluster.rescale({}), "counts; name each with --move");
+  CAF_CHECK_EQUAL(cluster.rescale({.moved_stores = {"counts"}}), "");
+  CAF_REQUIRE(cluster.run_until([&] { return std::ssize(cluster.records("out")) == 3 * entity_count; }));
+  const auto counts = cluster.contents("out");
+  for (int key = 0; key < entity_count; ++key)
+    CAF_CHECK_EQUAL(std::ranges::count(counts, encoded(key) + "=3"), 1);
+  CHECK_CONTAINS(cluster.rescale({.instances = 6, .is_in_place = true}), "cannot stay in place");
+}
+
+CAF_TEST(a rescale in place adds instances and moves nothing) {
+  divided cluster{counting{}};
+  cluster.place();
+  cluster.scatter(3);
+  CAF_REQUIRE(cluster.commits(3 * entity_count));
+  CAF_REQUIRE(cluster.admin.create_partitions({{"in", 4}}));
+  CAF_REQUIRE(cluster.reports("--in-place"));
+  CAF_CHECK_EQUAL(cluster.rescale({.is_in_place = true}), "");
+  CAF_CHECK(cluster.reaches(instance_state::running, 4));
+  CAF_CHECK(!cluster.admin.describe_topic("a-repartition"));
+}
+
+CAF_TEST(an actor that has stored nothing follows added partitions) {
+  divided cluster{[](const message&, context&) {}};
+  cluster.place();
+  cluster.scatter(3);
+  CAF_REQUIRE(cluster.commits(3 * entity_count));
+  CAF_REQUIRE(cluster.admin.create_partitions({{"in", 4}}));
+  CAF_CHECK(cluster.reaches(instance_state::running, 4));
 }
 
 CAF_TEST(an entity still forwards after a reset) {

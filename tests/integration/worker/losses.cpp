@@ -4,6 +4,7 @@
 
 #include "tests/integration/worker/shop.hpp"
 
+#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/operations/actor/actor_reset.hpp"
 #include "runtime/topology/actor_status.hpp"
@@ -234,7 +235,7 @@ CAF_TEST(input that is deleted unread is reported and older deletions are not ) 
     shop cluster;
     cluster.write("in", numbered(static_cast<int>(start)));
     CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{start}}}));
-    cluster.place();
+    cluster.place([](auto& actor) { actor.on_gap = metadata::actor_on_gap::proceed; });
     CAF_REQUIRE(cluster.reaches(instance_state::running));
     CAF_CHECK_EQUAL(problems(cluster), "");
     pause(cluster);
@@ -247,6 +248,62 @@ CAF_TEST(input that is deleted unread is reported and older deletions are not ) 
     CAF_REQUIRE(cluster.admin.delete_topic("in"));
     CAF_CHECK(problems(cluster).starts_with("actor a: cannot continue: topic 'in' does not exist"));
   }
+}
+
+CAF_TEST(an actor stops at a gap until it is skipped) {
+  for (const std::int64_t start : {0, 2}) {
+    shop cluster;
+    cluster.write("in", numbered(static_cast<int>(start)));
+    CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{start}}}));
+    cluster.write("in", {{"first", "boom"}, {"lost", ""}, {"kept", ""}}); // it is stuck before it has handled anything
+    cluster.place();
+    CAF_REQUIRE(cluster.reports("exploded"));
+    cluster.advance(5s);
+    pause(cluster);
+    CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{start + 2}}}));
+    cluster.place([](auto& actor) { actor.paused = false; });
+    CAF_REQUIRE(cluster.reaches(instance_state::failed));
+    CAF_CHECK(cluster.reports("offsets " + encoded(start) + " to " + encoded(start + 1)
+                              + " were deleted unread; to continue without them, run `troupe actor skip a`"));
+    CAF_CHECK_EQUAL(cluster.committed(), start);
+    const auto gaps = admin_requests::records_to_skip(cluster.admin, "a", {}).value();
+    CAF_REQUIRE(admin_requests::skip_records(cluster.admin, "a", gaps));
+    CAF_CHECK(cluster.commits(start + 3));
+    CAF_CHECK_EQUAL(cluster.contents("out").back(), "kept=1");
+    CAF_CHECK_EQUAL(problems(cluster), "");
+  }
+}
+
+CAF_TEST(a job ends at a gap and continues after a skip) {
+  shop cluster;
+  cluster.write("in", numbered(1));
+  {
+    const auto first = cluster.client().run(cluster.actor, counting{});
+    CAF_REQUIRE(cluster.commits(1));
+  }
+  cluster.write("in", numbered(3));
+  CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{3}}}));
+  const auto outcome = cluster.client().run(cluster.actor, counting{}).wait(1min);
+  CAF_REQUIRE(!outcome && outcome.error() == errc::offset_out_of_range);
+  const auto gaps = admin_requests::records_to_skip(cluster.admin, "a", {}).value();
+  CAF_REQUIRE(admin_requests::skip_records(cluster.admin, "a", gaps));
+  const auto again = cluster.client().run(cluster.actor, counting{});
+  CAF_CHECK(cluster.commits(4));
+}
+
+CAF_TEST(deleting what was read is no gap even if it ends with a transaction marker) {
+  shop cluster;
+  cluster.define({.name = "before", .type = "tested", .inputs = {"in"}, .outputs = {"out"}});
+  cluster.define({.name = "a", .type = "copy", .inputs = {"out"}, .outputs = {"dead"}});
+  cluster.actor = admin_requests::find_actor(cluster.admin, "a").value();
+  cluster.write("in", numbered(3));
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.contents("dead").size() == 3; }));
+  cluster.advance(2s);
+  pause(cluster);
+  CAF_REQUIRE(cluster.admin.delete_records("out", cluster.admin.list_offsets("out", admin_client::latest).value()));
+  cluster.place([](auto& actor) { actor.paused = false; });
+  cluster.write("in", numbered(1));
+  CAF_CHECK(cluster.run_until([&] { return cluster.contents("dead").size() == 4; }));
 }
 
 CAF_TEST(a full store recovers once its timer has expired entries) {

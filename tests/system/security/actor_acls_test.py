@@ -55,7 +55,7 @@ LATER_USES = (
     r"alter on topic",  # no input grows here
     r"describe-configs on topic",  # it only checks the cleanup policy
     r"delete on topic .*-repartition",  # the topic grows
-    r"script-\d+ (create|write) on topic .*-repartition",  # each record reaches the instance of its key at once
+    r"script-\d+ write on topic .*-repartition",  # each record reaches the instance of its key at once
 )
 
 

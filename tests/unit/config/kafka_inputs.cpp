@@ -223,9 +223,12 @@ CAF_TEST(settings that cannot work are warned of) {
   }
 }
 
-CAF_TEST(a broker without the authorizer of the others is warned of) {
+CAF_TEST(a broker that refuses the authorizer of the others is warned of) {
   request.selects_node = false;
   CAF_CHECK_EQUAL(load("[[node]]\nauthorizer_enable = true\n[[node]]\n", "cluster.toml"), "");
+  CAF_CHECK_EQUAL(joined(file.warnings).find("enforces no ACLs"), std::string::npos);
+  CAF_CHECK_EQUAL(load("[[node]]\nauthorizer_enable = true\n[[node]]\nauthorizer_enable = false\n", "cluster.toml"),
+                  "");
   check_contains(joined(file.warnings), "broker n2 enforces no ACLs");
 }
 

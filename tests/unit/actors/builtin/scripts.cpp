@@ -180,6 +180,37 @@ CAF_TEST(values and helpers) {
   }
 }
 
+CAF_TEST(a long decimal keeps its digits wherever it is moved) {
+  const std::string input = R"({"a":1.123456789012345678,"b":0.1,"c":0.10000000000000000001})";
+  for (const auto& [body, expected] : text_pairs{
+           {"return {total = v.a, list = {v.a}}", R"({"list":[1.123456789012345678],"total":1.123456789012345678})"},
+           {"return {v.a * 2, type(v.a)}", R"([2.2469135780246914,"number"])"},
+           {"return v", input},
+           {"return {x = v.c}", "another number of the input that Lua cannot tell from it"}}) {
+    auto actor = scripted("function handle(r) local v = r.value " + body + " end");
+    CHECK_CONTAINS(outcome(actor, input), expected);
+  }
+}
+
+CAF_TEST(the digits of a decimal are kept in the state and do not reach other records) {
+  auto actor = scripted("function handle(r, state) state.first = state.first or r.value return {state.first} end");
+  CAF_CHECK_EQUAL(outcome(actor, "1.123456789012345678"), "[1.123456789012345678]");
+  CAF_CHECK_EQUAL(outcome(actor, "2"), "[1.123456789012345678]");
+  auto echo = scripted("function handle(r) return {r.value} end");
+  for (const std::string number : {"1.000000000000000001", "1.000000000000000002", "1.0"})
+    CAF_CHECK_EQUAL(outcome(echo, number), "[" + number + "]");
+}
+
+CAF_TEST(an empty table takes the kind of the field that it replaces) {
+  auto actor = scripted(R"(function handle(r)
+    local v = r.value
+    v.list, v.map, v.rows[1], v.rows[2], v.new, v.swapped = {}, {}, {}, {}, {}, v.empty
+    return v
+  end)");
+  CAF_CHECK_EQUAL(outcome(actor, R"({"map":{"a":1},"list":[1],"rows":[[1],{"a":1}],"empty":{},"swapped":[1]})"),
+                  R"({"map":{},"list":[],"rows":[[],{}],"empty":{},"swapped":{},"new":{}})");
+}
+
 CAF_TEST(a mistake costs one record and changes nothing) {
   const std::string too_slow = "script:4: the call took more than 50 ms";
   const std::string too_large = "script:4: the script needs more than 4 MiB";

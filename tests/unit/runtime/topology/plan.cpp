@@ -314,6 +314,18 @@ CAF_TEST(late records are kept by default once the cluster can store that) {
   CAF_CHECK(!keeps({.traits = handler_traits{.has_late_output = true}}));
 }
 
+CAF_TEST(gaps and unknown zones fail by default once the cluster can store that) {
+  const metadata::actor_definition actor{
+      .name = "a", .type = "any", .inputs = {"t"}, .options = {{"time_format", "%T %Z"}}};
+  const handler_traits traits{.windows_show_results = true};
+  const auto finalized = with_defaults(actor, {.traits = traits});
+  CAF_CHECK(finalized.on_gap == metadata::actor_on_gap::stop && finalized.options.at("unknown_zones") == "fail");
+  const auto rolling = with_defaults(actor, {.traits = traits, .level = metadata::metadata_level::lowest_served});
+  CAF_CHECK(rolling.on_gap == metadata::actor_on_gap::proceed && rolling.options == actor.options);
+  const auto tolerant = metadata::parse_actor("a", {{"type", "any"}, {"inputs", "t"}, {"on.gap", "continue"}}).value();
+  CAF_CHECK(with_defaults(tolerant, {}).on_gap == metadata::actor_on_gap::proceed);
+}
+
 CAF_TEST(an actor cannot use its own changelog) {
   for (const auto* key : {"inputs", "outputs", "dead.letter.topic"}) {
     CAF_CHECK(metadata::parse_actor("a", {{"type", "copy"}, {key, "b-changelog"}}).has_value());
