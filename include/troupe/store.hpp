@@ -121,8 +121,8 @@ public:
       : bytes_(table, call) {}
 
   std::optional<Value> get(detail::argument<Key> key) const { return find(encoded(key)); }
-  /// Throws std::length_error for an entry above 1,000,000 bytes, or if the stores would exceed store_max_bytes, and
-  /// std::invalid_argument for a value that its codec cannot decode again.
+  /// Throws std::length_error for an entry above 1,000,000 bytes, or if store_max_bytes is a limit and the stores
+  /// would exceed it, and std::invalid_argument for a value that its codec cannot decode again.
   void put(detail::argument<Key> key, detail::argument<Value> value) { write(encoded(key), value, put_options{}); }
   void put(detail::argument<Key> key, detail::argument<Value> value, const put_options& options) {
     write(encoded(key), value, options);

@@ -86,7 +86,7 @@ public:
   void start(std::string_view node);
   /// Stops the node and starts it with another program, which it keeps from then on.
   void upgrade(std::string_view node, application actors);
-  /// Makes what the node has of actors with `store = "disk"` unreadable.
+  /// Makes what the node has of actors' state on disk unreadable.
   void damage_state(std::string_view node);
   /// Nothing passes between the two until heal(). They notice after a second.
   void cut(std::string_view node, std::string_view other);

@@ -36,7 +36,7 @@ struct window_options {
   std::chrono::milliseconds grace{0};
   /// After this long without input, the watermark follows the clock, so that the last windows close. 0: never.
   std::chrono::milliseconds idle{0};
-  /// The topic for records whose windows have all closed. Empty: they are only counted.
+  /// The topic for records whose windows have all closed. Empty: they become dead letters.
   std::string late{};
 };
 

@@ -1,6 +1,6 @@
 // Which dead letters are an actor's, although other actors have had its name before. Pure.
 //
-// The controller gives each definition that has a dead-letter topic a random incarnation. The actor's letters and its
+// The controller gives each definition that may have dead letters a random incarnation. The actor's letters and its
 // commits carry it. A letter is the actor's if its incarnation is that of the definition, or is in one of the commits.
 // So the letters go wherever the offsets go: to a new name, to a restored cluster, and across a link.
 #pragma once
