@@ -50,6 +50,7 @@ SETUPS = {
 LATER_USES = (
     r"write on topic .*-dead",  # no record fails here
     r"(read|delete) on topic .*-replay",  # likewise
+    r"(create|write) on topic .*-failed",  # no record is late here
     r"write on topic sink-.*-changelog",  # it stores only replies and idempotency keys
     r"describe on topic reader-.*-changelog",  # after a minute, it goes on as if the source's node were down
     r"alter on topic",  # no input grows here
