@@ -4,6 +4,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/letter_sender.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor/replay_topic.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
@@ -169,6 +170,10 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     const auto found = application_support::topic_if_any(admin, metadata::letter_topic(actor));
     if (!found || !*found)
       return found.map([](const auto&) { return replay_report{}; });
+    // The letters of a retired one have gone to the renamed actor.
+    const auto standing = standing_of(admin, actor, metadata::topic_role::failed);
+    if (!standing || !standing->is_actors())
+      return standing.map([](const auto&) { return replay_report{}; });
   }
   const auto incarnations = read_incarnations(admin, actor);
   if (!incarnations)

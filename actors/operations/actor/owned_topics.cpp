@@ -147,13 +147,14 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
     return replaces_changelog ? kind::owned : kind::unwritten;
   }
   const auto is_placed = !actor.type.empty();
-  if (!is_placed || topic.role == metadata::topic_role::replay || topic.role == metadata::topic_role::failed)
+  const auto is_failed_topic = topic.role == metadata::topic_role::failed;
+  if (!is_placed || topic.role == metadata::topic_role::replay || (is_failed_topic && !actor.uses_failed_topic()))
     return kind::foreign;
   auto records_owners = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);
   if (!records_owners)
     return fail(std::move(records_owners));
   if (!*records_owners)
-    return kind::unverified;
+    return is_failed_topic ? kind::foreign : kind::unverified;
   if (!is_recorded->has_value())
     return hidden_topic_error("DescribeConfigs", topic.name, "to see whether the actor owns it");
   return kind::foreign;
