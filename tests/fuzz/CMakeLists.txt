@@ -21,6 +21,7 @@ endfunction()
 
 troupe_fuzz(printable_text ROOMS runtime/base)
 troupe_fuzz(actor_secrets ROOMS runtime/metadata)
+troupe_fuzz(ownership_texts ROOMS runtime/metadata runtime/topology)
 troupe_fuzz(cluster_lineage ROOMS runtime/base)
 troupe_fuzz(json_schema ROOMS runtime/schema)
 troupe_fuzz(avro_schema ROOMS runtime/schema)

@@ -39,6 +39,16 @@ CAF_TEST(a topic can have only the owner that its name allows) {
   CAF_CHECK(!is_owner_of("a/b", "a-b"));
 }
 
+CAF_TEST(another actor or file can claim an empty topic) {
+  topic_users users{.actors = {{.name = "b", .inputs = {"a-changelog", "a-replay"}}}, .files_of_topic = {"file two"}};
+  CAF_CHECK(!find_claimant("a", topic_role::changelog, users));
+  CAF_CHECK(find_claimant("a", topic_role::replay, users) == "actor b");
+  users.files_of_actor = {"file one"};
+  CAF_CHECK(find_claimant("a", topic_role::changelog, users) == "file two");
+  users.files_of_topic.insert("file one");
+  CAF_CHECK(!find_claimant("a", topic_role::changelog, users));
+}
+
 CAF_TEST(an owner needs the level that records it) {
   const config_overrides owned{{"actor.owner", "a/changelog"}};
   CAF_CHECK(!check_config_level(owned, metadata_level::copied_restores));
@@ -69,6 +79,36 @@ CAF_TEST(an existing topic gets an owner only by naming one) {
   CAF_CHECK(!has_owner("a-changelog"));
   CAF_CHECK(set_owner("a-changelog", "a/changelog") == errc::none);
   CAF_CHECK(has_owner("a-changelog"));
+}
+
+CAF_TEST(a retired topic belongs to no actor until one adopts it) {
+  spread("a-changelog", {1}, {{"actor.owner", "a/changelog"}});
+  CAF_CHECK(set_owner("a-changelog", "a/changelog/retired") == errc::none);
+  CAF_CHECK(change("a-changelog", {}, true) == errc::none);
+  CAF_CHECK(!has_owner("a-changelog"));
+  CAF_CHECK_EQUAL(image().find_topic("a-changelog")->configs.at("actor.owner"), "a/changelog/retired");
+  CAF_CHECK(set_owner("a-changelog", "a/changelog") == errc::none);
+  CAF_CHECK(has_owner("a-changelog"));
+}
+
+CAF_TEST(an actor keeps its incarnation until it is deleted) {
+  auto define = [this](const config_overrides& configs) {
+    altered_resource wanted{resource_kind::actor, "a", {}};
+    wanted.replace = true;
+    for (const auto& [key, value] : configs)
+      wanted.changes.push_back({key, config_operation::set, value});
+    CAF_REQUIRE(run<alter_configs_reply>(alter_configs{{wanted}}).resources.front().what == errc::none);
+    return configs.empty() ? 0 : parse_actor("a", image().actors().at("a"))->incarnation;
+  };
+  CAF_CHECK_EQUAL(define({{"type", "copy"}}), 0);
+  const auto first = define({{"type", "copy"}, {"dead.letter.topic", "dead"}});
+  CAF_CHECK(first > 0);
+  CAF_CHECK_EQUAL(define({{"type", "lua"}, {"incarnation", "5"}}), first);
+  define({});
+  const auto second = define({{"type", "copy"}, {"dead.letter.topic", "dead"}});
+  CAF_CHECK(second > 0 && second != first);
+  define({});
+  CAF_CHECK_EQUAL(define({{"type", "copy"}, {"dead.letter.topic", "dead"}, {"incarnation", "5"}}), 5);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -121,4 +121,16 @@ CAF_TEST(a quota keeps its owner until its last value is deleted) {
   CAF_CHECK(image().declarations().empty());
 }
 
+CAF_TEST(the grants of one actor are found without the others) {
+  finalize();
+  grant(reads, "actor a");
+  grant(writes, "actor a");
+  grant(writes, "actor a2");
+  CAF_CHECK_EQUAL(image().declarations().grants_of("a").size(), 2U);
+  CAF_CHECK(declared_acl(image().declarations().grants_of("a2").at(0)) == writes);
+  commit({acl_record{writes, false}});
+  CAF_CHECK(image().declarations().grants_of("a") == std::vector{declared_entry(reads)});
+  CAF_CHECK(image().declarations().grants_of("a2").empty());
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -73,10 +73,29 @@ CAF_TEST(a name or a former name carries the entries along) {
 
 CAF_TEST(a pipe without a name owns nothing) { CAF_CHECK(apply({}, {"topic pay"}).additions().empty()); }
 
-CAF_TEST(an outdated copy on a node does not protect an entry) {
+CAF_TEST(the file of a starting node counts like any other) {
   apply({.path = "/home/node.toml"}, {"user ada"});
   store(file_ownership::for_startup(recorded, {.path = "/etc/node.toml"}, {"user ada"}));
-  CAF_CHECK(apply({.path = "/home/node.toml"}, {}).dropped("user") == texts{"ada"});
+  const auto planned = apply({.path = "/home/node.toml"}, {});
+  CAF_CHECK(planned.dropped("user").empty());
+  CAF_CHECK(planned.other_files("user ada") == std::vector<std::string>{"/etc/node.toml"});
+}
+
+CAF_TEST(two files that declare one entry both see the other) {
+  apply({.path = "/a/app.toml"}, {"actor pay"});
+  CAF_CHECK(apply({.path = "/b/app.toml"}, {"actor pay"}).has_other_file("actor pay"));
+  CAF_CHECK(apply({.path = "/a/app.toml"}, {"actor pay"}).has_other_file("actor pay"));
+  CAF_CHECK(!apply({.path = "/b/app.toml", .former_name = "/a/app.toml"}, {"actor pay"}).has_other_file("actor pay"));
+}
+
+CAF_TEST(a file is the same in every checkout of its repository) {
+  apply({.path = "/a/app.toml"}, {"topic pay"});
+  const file_identity first{.path = "/a/app.toml", .repository_path = "host/shop//app.toml"};
+  CAF_CHECK(!file_ownership::for_startup(recorded, first, {"topic pay"}).has_other_file("topic pay"));
+  apply(first, {"topic pay"});
+  CAF_CHECK(apply({.path = "/a/app.toml", .repository_path = "host/hr//app.toml"}, {}).dropped("topic").empty());
+  CAF_CHECK(apply({.path = "/ci/7/app.toml", .repository_path = "host/shop//app.toml"}, {}).dropped("topic")
+            == texts{"pay"});
 }
 
 CAF_TEST(an entry whose resource was never created is released) {

@@ -28,3 +28,17 @@ CAF_TEST(failed asks are committed in a bounded number of runs) {
   offsets.move_to({}, {}, nullptr);
   CAF_CHECK(mark().failed_asks.size() == failed_ask_runs_max && mark().has_failed_ask(998));
 }
+
+CAF_TEST(a copy of the changelog is accepted only if it ends at the commit) {
+  const auto source = *topic_id::parse("AAAAAAAAAAAAAAAAAAAAAg");
+  const auto copy = *topic_id::parse("AAAAAAAAAAAAAAAAAAAAAw");
+  const auto metadata = to_metadata({.changelog = changelog_mark{source, offset{10}}, .answered = 2});
+  for (const auto copy_end : {9, 10, 11, 12}) {
+    client::offset_map commit{{{"in", partition_id{0}}, {offset{5}, no_leader_epoch, metadata}}};
+    adopt_copied_changelog(commit, source, {copy, offset{copy_end}});
+    const auto fits = copy_end == 10 || copy_end == 11;
+    CAF_CHECK_EQUAL(has_lost_changelog(copy, commit), !fits);
+    CAF_CHECK(marked_changelog_end(copy, commit) == offset{fits ? 10 : 0});
+    CAF_CHECK_EQUAL(parse_input_mark(commit.begin()->second.metadata).answered, 2);
+  }
+}
