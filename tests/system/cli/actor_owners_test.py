@@ -52,7 +52,8 @@ def the_owner_outlasts_changes_of_configs_a_reset_and_a_rename():
         check_equal(order(broker), 2, "the count after a reset")
         broker.run("actor", "rename", "totals", "sums")
         renamed = {"sums-changelog": "sums/changelog", "sums-repartition": "sums/repartition"}
-        check_equal(owners(broker), OWNERS | renamed, "the owners after a rename")
+        retired = {topic: f"{owner}/retired" for topic, owner in OWNERS.items()}
+        check_equal(owners(broker), retired | renamed, "the owners after a rename")
         check_equal(order(broker, "sums"), 3, "the count after a rename")
 
 
@@ -123,8 +124,53 @@ def a_link_carries_the_owners_through_a_failover():
         link("failover", "--yes")
         check_equal(owners(target), OWNERS, "the owners")
         apply(target)
+        check_equal(order(target), 2, "the count without a reset")
         check_contains(target.run("actor", "reset", "totals", "--yes").out, "deleted the state in totals-changelog")
-        check_equal(order(target), 2, "the count")
+        check_equal(order(target), 3, "the count")
+
+
+@cases.case
+def the_letters_of_an_actor_and_no_others_follow_it_across_a_link():
+    def fail_once(broker, value):
+        text = TOPOLOGY.replace("options", 'dead_letter_topic = "dead", options') % '{name = "dead"}'
+        (broker.folder / "app.toml").write_text(text)
+        broker.run("apply", broker.folder / "app.toml", "--yes")
+        broker.produce("orders", [f"ada:{value}"], "-k", ":")
+        broker.run("actor", "wait", deadline_s=90)
+
+    def letters(broker):
+        return sum(row["records"] for row in broker.command("actor", "replay", "totals", "--dry-run"))
+
+    with started() as source, started() as target:
+        fail_once(source, "first")
+        source.run("actor", "delete", "totals", "--delete-state", "--yes", deadline_s=90)
+        fail_once(source, "second")
+        check_equal((len(source.values("dead")), letters(source)), (3, 2), "all letters, and those of the actor")
+        Link(target, "standby").create(source, "orders,dead,totals-.*").catch_up()("failover", "--yes")
+        fail_once(target, "third")
+        check_equal(letters(target), 3, "the letters after the failover")
+
+
+@cases.case
+def a_wait_ends_at_its_timeout_or_once_only_an_operator_can_help():
+    with started() as broker:
+        broker.create_topic("totals-changelog", 2)
+        apply(broker)
+        check_contains(broker.refused("actor", "wait", deadline_s=25), "set it to compact")
+        broker.run("actor", "pause", "totals")
+        check_contains(broker.refused("actor", "wait", "--timeout", "5s", deadline_s=25), "has not caught up")
+
+
+@cases.case
+def a_hidden_repartition_topic_does_not_count_as_missing():
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": "User:native"}
+    with started(**acls) as broker:
+        apply(broker)
+        order(broker)
+        broker.run("acl", "add", "--user", "other", "--operation", "read", "--topic", "totals-repartition")
+        for line in ("reset totals --yes", "rename totals sums", "delete totals --delete-state --yes"):
+            check_contains(broker.refused("actor", *line.split()), "Describe on the topic 'totals-repartition'")
+        check_equal(broker.run("actor", "get", "totals", "ada").json["count"], 1, "the count")
 
 
 @cases.case

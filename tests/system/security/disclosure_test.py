@@ -208,6 +208,19 @@ def only_readers_see_record_text_and_no_user_sees_secrets():
 
 
 @cases.case
+def what_a_script_logs_stays_in_the_log():
+    with Service(echo) as service, Site(service) as site:
+        logs = "troupe.log(record.key) print('a\\\\n2027-01-01T00:00:00.000Z info ' .. record.key)"
+        site.file.write_text(site.file.read_text().replace("error(record.key .. record.headers.card)", logs))
+        site.run("admin", "apply", site.file, "--yes")
+        site.send_record()
+        expect(lambda: site.node.log_text().count(RECORD) >= 2, True, "the script's lines", 30)
+        shared = site.shared_outputs()
+        del shared["log"]
+        check_absent(shared | site.outputs("monitor"), RECORD)
+
+
+@cases.case
 def masked_secrets_are_compared_and_kept():
     def hooks():
         return [request for request in service.requests if request.path.startswith("/hook")]

@@ -202,6 +202,63 @@ def a_plan_names_the_file_whose_actor_or_user_it_overwrites():
 
 
 @cases.case
+def a_new_actor_takes_over_the_state_of_a_deleted_one_only_if_confirmed():
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
+        apply(broker, "one.toml", counter("old"))
+        broker.produce("orders", ["ada:1"], "-k", ":")
+        broker.run("actor", "wait", "old")
+        broker.run("actor", "delete", "old", "--yes")
+        check_contains(broker.run("apply", broker.folder / "one.toml", code=1).text, "the state in old-changelog")
+
+
+def write_checkout(broker, folder, origin, text):
+    (broker.folder / folder / ".git").mkdir(parents=True)
+    (broker.folder / folder / ".git/config").write_text(f'[remote "origin"]\n\turl = {origin}\n')
+    (broker.folder / folder / "app.toml").write_text(text)
+    return broker.folder / folder / "app.toml"
+
+
+@cases.case
+def only_a_checkout_of_the_same_repository_changes_and_prunes_unasked():
+    with secured() as broker:
+        first, changed = topics("pay") + counter("totals"), counter("totals", more="max_attempts = 5")
+        broker.run("apply", write_checkout(broker, "laptop", "git@git.example:acme/shop.git", first))
+        other = write_checkout(broker, "other", "git@git.example:acme/hr.git", changed)
+        refusal = broker.run("apply", other, code=1).text
+        check_contains(refusal, "overwrites the actor that git.example/acme/shop//app.toml declares", "--yes")
+        job = write_checkout(broker, "job-7", "https://ci:sesame@git.example/acme/shop", changed)
+        broker.run("apply", job)
+        broker.run("apply", job, "--prune", "--yes")
+        check_equal(topic_names(broker), ["orders"], "the topics")
+
+
+@cases.case
+def files_of_one_base_name_ask_before_each_change_of_what_both_declare():
+    with secured() as broker:
+        texts = {"a/app.toml": counter("totals"), "b/app.toml": counter("totals", more="max_attempts = 5")}
+        for name, text in texts.items():
+            apply(broker, name, text)
+        check_contains(broker.run("apply", broker.folder / "a/app.toml", code=1).text, "overwrites the actor")
+        (broker.folder / "b/app.toml").write_text(topics("orders") + "segment_ms = 3600000")
+        check_contains(broker.run("apply", broker.folder / "b/app.toml", code=1).text, "overwrites the topic")
+        broker.run("apply", broker.folder / "a/app.toml", "--renamed-from", broker.folder / "b/app.toml")
+
+
+@cases.case
+def no_grant_is_made_on_a_hidden_topic():
+    with secured(super_users="User:root", allow_everyone_if_no_acl_found="true") as broker:
+        for topic in ("totals-changelog", "copier-replay"):
+            broker.produce(broker.create_topic(topic), ["mine"])
+            broker.run("acl", "add", "--user", "neighbour", "--operation", "read", "--topic", topic)
+        granted = counter("totals", more='principal = "User:app"\ngrant_acls = true')
+        check_contains(apply(broker, "one.toml", granted, code=1).err, "cannot check whether topic 'totals-changelog'")
+        check_equal(principals(broker), ["neighbour"], "the principals")
+        text = topics("orders", "copies", "dead") + copier(more='principal = "User:app"\ndead_letter_topic = "dead"')
+        check_contains(apply(broker, "two.toml", text).err, "leaves out the topic 'copier-replay', because you may not")
+        check_equal(len(broker.command("acl", "list", "--topic", "copier-replay")), 1, "the ACLs of that topic")
+
+
+@cases.case
 def a_former_name_can_be_used_again():
     with secured(super_users="User:ANONYMOUS;User:native") as broker:
         apply(broker, "one.toml", counter("old"))
@@ -211,8 +268,12 @@ def a_former_name_can_be_used_again():
         apply(broker, "one.toml", renamed)
         second = broker.folder / "two.toml"
         second.write_text(counter("old", "pay"))
-        check_contains(broker.run("apply", second, code=1).text, "takes over the state in old-changelog", "--yes")
-        broker.run("apply", second, "--yes")
+        check_contains(broker.run("apply", second).text, "does not own the existing topic old-changelog")
+        broker.produce("pay", ["ada:1"], "-k", ":")
+        check_contains(broker.refused("actor", "wait", "old"), "does not belong to actor 'old'")
+        broker.run("topic", "delete", "old-changelog", "old-repartition", "--yes")
+        expect(lambda: broker.run("actor", "wait", "old", code=None).returncode, 0, "the exit code of the wait")
+        check_equal(broker.run("actor", "get", "old", "ada").json["count"], 1, "the count of the new actor")
         check_contains(apply(broker, "one.toml", renamed, "--prune").text, "is ignored", "No changes")
         check_contains(apply(broker, "three.toml", counter("third", "manual", 'renamed_from = "old"')).err, "two.toml")
         check_equal(actor_names(broker), ["new", "old", "third"], "the actors")

@@ -153,17 +153,12 @@ def a_new_actor_gets_no_letter_of_a_deleted_one_of_its_name(broker):
 
 
 @cases.case
-def a_consumer_group_named_like_the_replays_is_neither_read_nor_moved(broker):
-    def offsets():
-        return broker.run("group", "offsets", "twin-replay").out
-
-    make_letters(broker, "twin", STATELESS)
-    broker.run("group", "reset-offsets", "twin-replay", "--topic", "twin-dead", "--to", "end")
+def an_actor_that_is_defined_again_on_its_offsets_keeps_its_letters(broker):
+    make_letters(broker, "twin", COUNTING)
+    broker.run("actor", "delete", "twin", "--yes", deadline_s=90)
+    deploy(broker, "twin", COUNTING, "", False)
     check_replay(broker, "twin")
-    broker.run("group", "reset-offsets", "twin-replay", "--topic", "twin-dead", "--to", 0)
-    before = offsets()
-    broker.run("actor", "delete", "twin", "--delete-state", "--yes", deadline_s=90)
-    check_equal(offsets(), before, "the offsets of the other group")
+    check_counts(broker, "twin")
 
 
 @cases.case
