@@ -187,14 +187,14 @@ bool handler_slot::step_returned(handler_step& step) {
 
 bool handler_slot::note_wait(const handler_step& step) {
   if (step.cursor ? step.result.handled > 0 || !step.result.awaits_prepare : step.request.what == step_kind::assignment)
-    awaits_prepare_since_ms_.reset();
+    awaits_prepare_since_.reset();
   if (!step.result.awaits_prepare) {
-    if (!awaits_prepare_since_ms_)
+    if (!awaits_prepare_since_)
       show_slow_call(0);
     return true;
   }
-  awaits_prepare_since_ms_ = awaits_prepare_since_ms_.value_or(state_->monotonic_ms());
-  const auto waited_ms = state_->monotonic_ms() - *awaits_prepare_since_ms_;
+  awaits_prepare_since_ = awaits_prepare_since_.value_or(steady_now(*state_));
+  const auto waited_ms = steady_now(*state_) - *awaits_prepare_since_;
   const auto timeout_ms = settings_.calls.definition.handler_timeout_ms;
   show_slow_call(waited_ms * checks_per_handler_timeout >= timeout_ms ? waited_ms : 0);
   if (waited_ms >= timeout_ms)
@@ -208,7 +208,7 @@ void handler_slot::watch(std::uint64_t progress, int checks) {
     auto now = steps_ + state_->progress.calls;
     auto stalled = now == progress ? checks + 1 : 0;
     is_watched_ = is_busy_ && stalled < checks_per_handler_timeout;
-    if (!awaits_prepare_since_ms_)
+    if (!awaits_prepare_since_)
       show_slow_call(is_watched_ ? stalled * interval_ms : 0);
     if (is_watched_)
       watch(now, stalled);
@@ -232,7 +232,7 @@ void handler_slot::time_out() {
   const auto thread = state_->progress.thread.load();
   if (thread != 0)
     demote_thread(thread);
-  if (thread != 0 || awaits_prepare_since_ms_)
+  if (thread != 0 || awaits_prepare_since_)
     settings_.history->stuck_calls.push_back(state_);
   if (prepared_)
     prepared_->close(true);
@@ -246,7 +246,7 @@ void handler_slot::time_out() {
 }
 
 void handler_slot::drop(const effect::drop_handler& how) {
-  awaits_prepare_since_ms_.reset();
+  awaits_prepare_since_.reset();
   is_busy_ = false;
   show_slow_call(0);
   auto host = std::exchange(host_, {});

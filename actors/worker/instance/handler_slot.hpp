@@ -88,7 +88,7 @@ private:
   deadline_timer timer_{self_, [this] { on_timer(); }, [this] { return state_->monotonic_ms(); }};
   std::uint64_t steps_ = 0;
   std::size_t shown_waiting_keys_ = 0; ///< only a step corrects the status, also if the rows that waited are gone
-  std::optional<std::int64_t> awaits_prepare_since_ms_;
+  std::optional<steady_instant> awaits_prepare_since_;
   bool is_busy_ = false;
   bool is_watched_ = false;
   bool shows_slow_call_ = false;

@@ -15,6 +15,7 @@
 #include "actors/worker/instance/task_runner.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/instance/instance_offsets.hpp"
+#include "runtime/worker/instance/restore_progress.hpp"
 #include "runtime/worker/instance/stream_machine.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/invariants.hpp"
@@ -128,7 +129,7 @@ private:
       self_->send(input_reader_, client::resume_partition{topic, partition});
     if (flow.needs_confirmation) // the response follows all batches that the reader has sent before the pause
       ask<client::partition_position>(input_reader_, client::get_position{}, [this, input = flow.input](const auto&) {
-        machine_.confirm_pause(input);
+        intake_->partition(input).confirm_pause();
         advance();
       });
   }
@@ -172,7 +173,7 @@ private:
   }
 
   void on_commit_fetched(client::offset_map found) {
-    has_commit_ = !found.empty();
+    const auto has_commit = !found.empty();
     adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found);
     offsets_.load(std::move(found), settings_.partitions, actor_.definition.incarnation);
     auto commit = offsets_.positions();
@@ -193,7 +194,7 @@ private:
       return start_processing();
     if (has_lost_changelog(settings_.changelog, commit))
       return fail_without_state();
-    if (!has_commit_ && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
+    if (!has_commit && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
         && !settings_.deleted_changelog.is_zero()) {
       // Its commit was deleted with the changelog. The new one makes the loss outlive this process.
       commit.begin()->second.metadata =
@@ -205,6 +206,7 @@ private:
                                             });
     }
     changelog_end_ = marked_changelog_end(settings_.changelog, commit);
+    restore_.emplace(has_commit ? std::optional{changelog_end_} : std::nullopt, actor_.is_exactly_once());
     settings_.history->status->set_state(instance_state::restoring);
     auto from = restorer_.open(settings_.standby.get());
     if (!from)
@@ -252,10 +254,10 @@ private:
         return;
       if (restorer_.next() != before)
         return watch_restore();
-      show_state_lost(has_seen_changelog_end_);
+      show_state_lost(restore_->has_seen_end());
       quit("cannot restore the stores: " + changelog_.to_string() + " is readable up to offset "
            + std::to_string(before.value()) + ", and the last commit needs " + std::to_string(changelog_end_.value())
-           + (has_seen_changelog_end_ ? "; if its records are lost, " + reset_hint() : ""));
+           + (restore_->has_seen_end() ? "; if its records are lost, " + reset_hint() : ""));
     });
   }
 
@@ -269,10 +271,10 @@ private:
       return fail_for_good(version.error());
     if (auto divided = check_stored_homes(settings_, state().stores); !divided)
       return quit(divided.error().detail);
-    const auto has_inputs = !actor_.definition.inputs.empty();
-    const auto lacks_offsets = has_inputs && !has_commit_ && state().stores.size_bytes() > 0;
-    if (lacks_offsets && !actor_.node) // only the offsets of a job expire
-      return check_input_is_new(self_, settings_, to_ms(changed_).value_or(actor_.wall_ms()),
+    using enum restore_progress::mismatch;
+    const auto mismatch = actor_.definition.inputs.empty() ? none : restore_->compare(state().stores.size_bytes() > 0);
+    if (mismatch == no_offsets && !actor_.node) // only the offsets of a job expire
+      return check_input_is_new(self_, settings_, restore_->last_change().value_or(wall_instant{actor_.wall_ms()}),
                                 [this](const auto& checked) {
                                   if (checked)
                                     start_with_state();
@@ -281,9 +283,9 @@ private:
                                   else
                                     quit(checked.error().detail);
                                 });
-    if (lacks_offsets || (has_inputs && is_state_ahead_)) {
-      auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
-                                          : "it has state but no committed offsets"}
+    if (mismatch != none) {
+      auto text = std::string{mismatch == state_ahead ? "its state is newer than its committed offsets"
+                                                      : "it has state but no committed offsets"}
                   + ", so inputs that it has handled may count twice; " + reset_hint();
       spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
       settings_.history->status->update([&](instance_status& status) { set_last_error(status, text); });
@@ -356,13 +358,7 @@ private:
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
       return fail_in_state(applied.error());
-    if (!has_commit_)
-      for (const auto& one : batch.records)
-        changed_ = wall_instant{one.timestamp.value()};
-    is_state_ahead_ |= actor_.is_exactly_once() && changelog_end_ > offset{0}
-                       && batch.records.next_offset() > changelog_end_
-                       && std::any_of(batch.records.begin(), batch.records.end(),
-                                      [this](const auto& one) { return one.offset >= changelog_end_; });
+    restore_->add(batch.records);
     self_->send(batch.from, client::batch_done{batch.id});
   }
 
@@ -372,10 +368,8 @@ private:
       on_input_notice(notice);
     } else if (auto taken = restorer_.on_notice(notice); !taken) {
       quit(taken.error().detail);
-    } else if (restore_reader_ != 0 && notice.what == end_of_partition) {
-      has_seen_changelog_end_ = true;
-      if (notice.next >= changelog_end_)
-        on_restored();
+    } else if (restore_reader_ != 0 && notice.what == end_of_partition && restore_->add_end(notice.next)) {
+      on_restored();
     }
   }
 
@@ -607,15 +601,12 @@ private:
   supervision::child_id transactions_id_ = 0;
   restorer restorer_{settings_.actor, settings_.number, settings_.changelog};
   supervision::child_id restore_reader_ = 0;
-  std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
+  std::optional<restore_progress> restore_; ///< from the start of the restore
+  std::unique_ptr<changelog_copy> copy_;    ///< once the stores are restored
   std::vector<caf::actor_addr> readers_;
   client::consumer_actor input_reader_;
   instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
   offset changelog_end_{0};
-  std::optional<wall_instant> changed_; ///< of the last restored record, if there is no commit
-  bool has_commit_ = false;
-  bool has_seen_changelog_end_ = false;
-  bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
   bool is_frozen_ = false;

@@ -25,7 +25,7 @@ result<void> check_stored_homes(const instance_settings& instance, state_store& 
                                           + "if that lasts, run `troupe actor rescale " + name + "`");
 }
 
-void check_input_is_new(caf::event_based_actor* self, const instance_settings& instance, std::int64_t changed_ms,
+void check_input_is_new(caf::event_based_actor* self, const instance_settings& instance, wall_instant changed,
                         const std::function<void(const result<void>&)>& done) {
   const auto& actor = instance.actor->definition;
   auto find_first = [self, &instance, done](std::int64_t from_ms, const auto& then) {
@@ -50,7 +50,7 @@ void check_input_is_new(caf::event_based_actor* self, const instance_settings& i
     if (const auto had_other_inputs = marked_changelog_end(instance.changelog, *commits) > offset{0}; had_other_inputs)
       return done({});
     find_first(0, [=](const partition_offsets& oldest) {
-      find_first(changed_ms + 1,
+      find_first(changed.value() + 1,
                  [=](const partition_offsets& newer) { done(oldest == newer ? result<void>{} : refusal); });
     });
   });

@@ -115,7 +115,6 @@ public:
   bool has_lanes() const override { return true; }
   bool is_forwarding() const override { return turns_.is_forwarding(); }
   void truncate(const client::named_partition& input, offset next) override { intake_->truncate(input, next); }
-  void confirm_pause(const client::named_partition& input) override { intake_->partition(input).confirm_pause(); }
   void begin_commit() override { has_new_input_ = false; }
 
 private:

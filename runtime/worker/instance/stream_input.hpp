@@ -47,7 +47,6 @@ public:
   virtual bool has_lanes() const { return false; }
   virtual bool is_forwarding() const { return false; }
   virtual void truncate(const client::named_partition& /*input*/, offset /*next*/) {}
-  virtual void confirm_pause(const client::named_partition& /*input*/) {}
   virtual void regulate(steady_instant /*now*/) {}
   /// Returns when a commit must show the other instances how far this one has forwarded. `is_held` is
   /// step_surroundings::holds_records.

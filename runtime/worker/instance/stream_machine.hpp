@@ -29,8 +29,6 @@ public:
   void add_batch(client::record_batch records, std::uint64_t id);
   /// Error: the partition cannot be read any further. With `is_unread`, offset 0 only stands for its beginning.
   result<void> add_notice(const client::partition_notice& notice, bool is_unread);
-  /// After an effect::regulate_input that needs a confirmation.
-  void confirm_pause(const client::named_partition& input) { input_->confirm_pause(input); }
   /// Commits even without new work, because other instances or actors wait for the marks.
   void publish() { publish_at_ = seen().now; }
   void output_failed(const output_failure& failure) override;

@@ -1,0 +1,54 @@
+// Decides when an instance has read enough of its changelog, and whether that state matches its offsets. Pure.
+#pragma once
+
+#include "runtime/worker/time/clocks.hpp"
+
+#include <troupe/record_batch.hpp>
+
+namespace troupe::worker {
+
+class restore_progress {
+public:
+  enum class mismatch : std::uint8_t {
+    none,
+    no_offsets,  ///< there is state, but no commit
+    state_ahead, ///< the changelog has committed records beyond the mark, as after a loss of offsets
+  };
+
+  /// `marked_end` is where the changelog ended at the last commit; empty if there is no commit.
+  restore_progress(std::optional<offset> marked_end, bool is_exactly_once)
+      : marked_end_(marked_end), is_exactly_once_(is_exactly_once) {}
+
+  void add(const client::record_batch& records) {
+    if (!marked_end_) {
+      for (const auto& one : records)
+        last_change_ = wall_instant{one.timestamp.value()};
+    } else if (is_exactly_once_ && marked_end_ > offset{0} && records.next_offset() > marked_end_) {
+      is_state_ahead_ |=
+          std::any_of(records.begin(), records.end(), [this](const auto& one) { return one.offset >= marked_end_; });
+    }
+  }
+  /// The reader has found nothing after `next`. Returns whether the restore is complete.
+  bool add_end(offset next) {
+    has_seen_end_ = true;
+    return next >= marked_end_;
+  }
+
+  bool has_seen_end() const { return has_seen_end_; }
+  /// Known only if there is no commit.
+  std::optional<wall_instant> last_change() const { return last_change_; }
+  mismatch compare(bool has_state) const {
+    if (!marked_end_ && has_state)
+      return mismatch::no_offsets;
+    return is_state_ahead_ ? mismatch::state_ahead : mismatch::none;
+  }
+
+private:
+  std::optional<offset> marked_end_;
+  bool is_exactly_once_;
+  std::optional<wall_instant> last_change_;
+  bool has_seen_end_ = false;
+  bool is_state_ahead_ = false;
+};
+
+} // namespace troupe::worker
