@@ -274,7 +274,7 @@ CAF_TEST(idleness does not overtake an open window of an earlier stage) {
                   .inputs = {"dead"},
                   .outputs = {"in"},
                   .options = {{"window", "5s"}, {"idle", "0s"}}});
-  cluster.actor.options = {{"window", "10s"}, {"time", "start"}};
+  cluster.actor.options = {{"window", "10s"}, {"time", "start"}, {"idle", "5s"}};
   cluster.place();
   cluster.put({1, 6, 11}, "dead");
   CAF_CHECK_EQUAL(cluster.counts_after(25s), "");
@@ -291,8 +291,11 @@ CAF_TEST(an earlier stage whose window spans its own outputs does not hold idlen
   };
   shop cluster{{.handler = passing_on{}}};
   cluster.place([](auto& actor) { actor.outputs = {"dead"}; });
-  cluster.define(
-      {.name = "b", .type = "aggregate", .inputs = {"dead"}, .outputs = {"out"}, .options = {{"window", "1s"}}});
+  cluster.define({.name = "b",
+                  .type = "aggregate",
+                  .inputs = {"dead"},
+                  .outputs = {"out"},
+                  .options = {{"window", "1s"}, {"idle", "5s"}}});
   producer writer{cluster.client()};
   writer.send("in", {.key = "k", .value = "{}", .timestamp = noon_ms + 10'000});
   cluster.advance(10s);
