@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/declarations.hpp"
+#include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 
@@ -29,11 +30,6 @@ bool is_maintained_by_link(const metadata_image& image, const acl_binding& acl) 
   return std::ranges::any_of(image.links(), [&](const auto& one) {
     return !one.second->is_promoted && std::ranges::binary_search(one.second->acls, acl);
   });
-}
-
-bool has_acl(const metadata_image& image, const acl_binding& acl) {
-  const auto found = image.security().find_acls({acl.resource, acl.name, acl.pattern, acl.principal});
-  return std::ranges::count(found, acl) > 0;
 }
 
 /// The other actors that run as `principal`. The controller does not know the principal of the nodes, so an actor
