@@ -153,12 +153,16 @@ def the_letters_of_an_actor_and_no_others_follow_it_across_a_link():
 
 @cases.case
 def a_wait_ends_at_its_timeout_or_once_only_an_operator_can_help():
-    with started() as broker:
+    url = f"http://127.0.0.1:{process.free_port()}"  # nothing listens, so a call stays open
+    with started(allowed_urls=url) as broker:
         broker.create_topic("totals-changelog", 2)
         apply(broker)
         check_contains(broker.refused("actor", "wait", deadline_s=25), "set it to compact")
-        broker.run("actor", "pause", "totals")
-        check_contains(broker.refused("actor", "wait", "--timeout", "5s", deadline_s=25), "has not caught up")
+        file = broker.folder / "hook.toml"
+        file.write_text(f'actor = [{{name = "hook", type = "http", inputs = ["orders"], options.url = "{url}"}}]')
+        broker.run("apply", file)
+        broker.produce("orders", ["ada:1"], "-k", ":")
+        check_contains(broker.refused("actor", "wait", "hook", "--timeout", "3s", deadline_s=25), "has not caught up")
 
 
 @cases.case

@@ -253,6 +253,8 @@ def no_grant_is_made_on_a_hidden_topic():
         granted = counter("totals", more='principal = "User:app"\ngrant_acls = true')
         check_contains(apply(broker, "one.toml", granted, code=1).err, "cannot check whether topic 'totals-changelog'")
         check_equal(principals(broker), ["neighbour"], "the principals")
+        visible = ["--topic", "orders", "--topic", "copies", "--topic", "dead", "--group", "copier"]
+        broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "all", *visible)
         text = topics("orders", "copies", "dead") + copier(more='principal = "User:app"\ndead_letter_topic = "dead"')
         check_contains(apply(broker, "two.toml", text).err, "leaves out the topic 'copier-replay', because you may not")
         check_equal(len(broker.command("acl", "list", "--topic", "copier-replay")), 1, "the ACLs of that topic")
