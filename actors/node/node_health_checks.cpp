@@ -9,6 +9,7 @@
 #include "config/node/data_directories.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/missing_listeners.hpp"
+#include "runtime/base/warning_subjects.hpp"
 #include "runtime/memory/producer_pool.hpp"
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/security/authorizer.hpp"
@@ -101,9 +102,10 @@ auto option_check_of(const node_parts& parts) {
     if (exposure && is_secured)
       post("directories", exposure->warning());
     if (const auto other = refuses_acls ? metadata::other_enforcing_broker(image, self) : std::nullopt)
-      post("security", fmt::format("this broker has authorizer_enable = false and permits everything, while broker {} "
-                                   "enforces ACLs: remove the option, or set it to false on every broker",
-                                   other->value()));
+      post(authorizer_warning_subject,
+           fmt::format("this broker has authorizer_enable = false and permits everything, while broker {} "
+                       "enforces ACLs: remove the option, or set it to false on every broker",
+                       other->value()));
     if (is_secured && acls != nullptr && acls->is_super_user(security::principal{}))
       post("security", "User:ANONYMOUS is a super user, so any Kafka or HTTP listener that needs no login gives full "
                        "access: remove it from super_users");

@@ -2,6 +2,7 @@
 
 #include "actors/operations/number_text.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/warning_subjects.hpp"
 #include "runtime/net/address.hpp"
 
 namespace troupe::operations {
@@ -44,6 +45,9 @@ void add_problems(problem_kind kind, const std::vector<std::string>& messages, s
 
 void add_admin_problems(const admin_status& admin, std::vector<cluster_problem>& problems) {
   add_problems(problem_kind::corruption, admin.corruption, problems);
+  for (const auto& warning : admin.warnings) // "node 2: SUBJECT: ..."
+    if (warning.find(std::string{": "} + authorizer_warning_subject + ": ") == warning.find(':'))
+      problems.push_back({problem_kind::node, warning});
   if (!(admin.is_live && admin.is_ready))
     problems.push_back({problem_kind::node, "the admin listener at " + admin.address + " reports that the node is not "
                                                 + (admin.is_live ? "ready" : "live")});

@@ -21,7 +21,7 @@ def error_of(broker, topic):
 
 
 def status(broker):
-    return broker.run("status", code=None).text
+    return broker.run("status", "--admin", broker.admin, code=None).text
 
 
 def restart(nodes, member, lines):
@@ -33,7 +33,7 @@ def restart(nodes, member, lines):
 
 @cases.case
 def a_broker_without_the_option_follows_the_others():
-    nodes = cluster.Cluster(process.workdir("following"), 2, controllers=1)
+    nodes = cluster.Cluster(process.workdir("following"), 2, controllers=1, admin=True)
     first, second = nodes.members
     first.lines += ENFORCING
     nodes.write()
@@ -46,7 +46,7 @@ def a_broker_without_the_option_follows_the_others():
         restart(nodes, second, ["authorizer_enable = false"])
         check_equal(error_of(second, "salaries"), 0, "with an explicit false")
         expect(lambda: "authorizer_enable = false and permits everything" in status(first), True, "the warning")
-        first.run("status", code=1)
+        first.run("status", "--admin", first.admin, code=1)
         restart(nodes, first, [])
         check_equal(error_of(first, "salaries"), DENIED, "after its file has lost the option")
         restart(nodes, first, ["authorizer_enable = false"])
@@ -61,7 +61,8 @@ def a_node_closes_what_it_creates_and_names_what_is_open():
     folder = pathlib.Path(process.workdir("directories"))
     folder.chmod(0o755)
     places = [folder / name for name in ("data", "journal", "store")]
-    settings = {"journal_directory": places[1], "object_store": f"file://{places[2]}", "admin_listener": "off"}
+    settings = {"journal_directory": places[1], "object_store": f"file://{places[2]}"}
+    settings["admin_listener"] = f"127.0.0.1:{process.free_port()}"
     with node.Node(folder, settings=console_api.SMALL_INTERNAL_TOPICS | settings) as broker:
         broker.run("user", "create", "ada", "--generate")
         broker.create_topic("salaries")
@@ -86,6 +87,7 @@ def a_node_closes_what_it_creates_and_names_what_is_open():
 @cases.case
 def an_entity_waits_for_the_acl_of_its_repartition_topic():
     settings = {"authorizer_enable": "true", "super_users": "User:ANONYMOUS", "allow_scripts": "true"}
+    settings["admin_listener"] = f"127.0.0.1:{process.free_port()}"
     with node.Node(process.workdir("entity"), settings=console_api.SMALL_INTERNAL_TOPICS | settings) as broker:
         allow = ("acl", "add", "--user=bank", "--operation=all")
         broker.run(*allow, "--topic=deposits", "--topic=bank-changelog", "--group=bank", "--transactional-id=*")
