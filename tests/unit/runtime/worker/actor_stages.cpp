@@ -15,11 +15,11 @@ const client::named_partition input{"in", partition_id{0}};
 const client::named_partition forwarded{"a-repartition", partition_id{0}};
 const listed_ends listed{{{input, offset{5}}, {forwarded, offset{9}}}};
 
-actor_view committed(std::int64_t next, const input_mark& mark = {}) {
+actor_view committed(std::int64_t next, const time_mark& time = {}) {
   return {.name = "a",
           .inputs = {input},
           .repartition = {forwarded},
-          .commits = client::offset_map{{input, {.next = offset{next}, .metadata = to_metadata(mark)}}}};
+          .commits = client::offset_map{{input, {.next = offset{next}, .metadata = to_metadata({.time = time})}}}};
 }
 
 /// The first stage that has not ended.
@@ -35,21 +35,33 @@ std::optional<stage_kind> obstacle(actor_view actor) {
 } // namespace
 
 CAF_TEST(records pass the input and then the calls and then the windows) {
-  CAF_CHECK(obstacle(committed(4, {.seen = 70, .closed = 60, .held = now_ms})) == stage_kind::upstream);
-  CAF_CHECK(obstacle(committed(5, {.seen = 70, .closed = 60, .held = now_ms})) == stage_kind::calls);
-  CAF_CHECK(obstacle(committed(5, {.seen = 70, .closed = 60, .held = now_ms + 1})) == stage_kind::windows);
-  CAF_CHECK(!obstacle(committed(5, {.seen = 70, .closed = 70, .held = now_ms + 1})));
+  CAF_CHECK(
+      obstacle(committed(
+          4, {.latest = event_instant{70}, .closed_until = event_instant{60}, .held_since = wall_instant{now_ms}}))
+      == stage_kind::upstream);
+  CAF_CHECK(
+      obstacle(committed(
+          5, {.latest = event_instant{70}, .closed_until = event_instant{60}, .held_since = wall_instant{now_ms}}))
+      == stage_kind::calls);
+  CAF_CHECK(
+      obstacle(committed(
+          5, {.latest = event_instant{70}, .closed_until = event_instant{60}, .held_since = wall_instant{now_ms + 1}}))
+      == stage_kind::windows);
+  CAF_CHECK(!obstacle(committed(
+      5, {.latest = event_instant{70}, .closed_until = event_instant{70}, .held_since = wall_instant{now_ms + 1}})));
 }
 
 CAF_TEST(a call counts although the clock of its node is ahead) {
-  CAF_CHECK(obstacle(committed(5, {.held = now_ms + 500, .held_at = now_ms + 500})) == stage_kind::calls);
+  CAF_CHECK(
+      obstacle(committed(5, {.held_since = wall_instant{now_ms + 500}, .committed_at = wall_instant{now_ms + 500}}))
+      == stage_kind::calls);
 }
 
 CAF_TEST(forwarded records count only while the actor reads them) {
-  for (const auto direct : {0, 1}) {
-    auto actor = committed(5, {.direct = direct});
+  for (const auto direct : {false, true}) {
+    auto actor = committed(5, {.is_direct = direct});
     (*actor.commits)[forwarded].next = offset{8};
-    CAF_CHECK_EQUAL(obstacle(actor).has_value(), direct == 0);
+    CAF_CHECK_EQUAL(obstacle(actor).has_value(), !direct);
   }
 }
 
