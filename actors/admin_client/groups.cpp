@@ -241,7 +241,8 @@ result<share_progress> read_share_progress(admin_client& admin, const std::strin
     for (const auto& topic : entry.topics)
       for (const auto& one : topic.partitions)
         found.topics[topic.topic_name][partition_id{one.partition_index}] = {
-            offset{one.start_offset}, one.lag, offset{one.spent_below}, timestamp_ms{one.spent_failed_at_ms}};
+            offset{one.start_offset}, one.lag, offset{one.spent_below}, timestamp_ms{one.spent_failed_at_ms},
+            one.waiting};
     return first_partition_error(entry.topics);
   };
   const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}, true};

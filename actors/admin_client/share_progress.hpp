@@ -11,6 +11,7 @@ struct share_progress {
     std::int64_t lag = -1;
     offset spent_below = no_offset; ///< this and the next are as in share::spent_records
     timestamp_ms spent_failed_at = no_timestamp;
+    std::int64_t waiting = 0; ///< for a retry; known if `now` is
 
     /// Whether the group is known to have records below `end` left.
     bool has_unfinished_below(offset end) const { return start != no_offset && start < end && lag != 0; }

@@ -341,6 +341,9 @@ private:
     for (const auto& [topic, partitions] : ends_)
       for (auto [partition, end] : partitions) {
         const auto& seen = progress->topics[topic][partition];
+        // The jobs that it has left have failed in the broker, which is still writing their dead letters.
+        if (is_at_end_ && progress->now && seen.start != no_offset && seen.waiting == 0)
+          continue;
         if (seen.has_unfinished_below(end) || (seen.start == no_offset && has_returned_jobs))
           return true;
       }

@@ -64,7 +64,7 @@ def failed_jobs_are_kept_and_replayed(broker):
     broker.produce("mail", ["b"])
     check_contains(work(broker, "mail", REJECT).err, "goes to topic 'mail-failed'", "1 failed (0 discarded)")
     check_equal(broker.values("mail-failed"), ["b"], "the dead letters")
-    found = console_api.Console(broker.admin_port)("letters", name="mail", queue=True)
+    found = console_api.Console(broker.admin_port)("letters", name="mail", queue="true")
     check_equal((found["topic"], len(found["letters"])), ("mail-failed", 1), "the console's letters")
     check_contains(broker.run("status", "--admin", "none", code=None).out, "troupe group replay mail")
     broker.run("group", "replay", "mail")
@@ -116,7 +116,9 @@ def failed_jobs_are_shown_only_to_readers_of_their_topic(_):
 
 @cases.case
 def a_running_worker_keeps_its_failed_jobs_once_the_upgrade_is_finalized(_):
-    with released.restore("single-stopped", "0.9.0") as broker:
+    broker = released.deployment("single-stopped", released.unpack("single-stopped", "0.9.0"), "0.9.0")
+    broker.binary = node.BINARY  # the fixture's actor need not run
+    with broker:
         topic, log = filled(broker, "upgraded", "before"), broker.folder / "worker.log"
         worker = ["consume", topic, "--queue", "-g", topic, "-b", broker.address, "--exec", "--", "sh", "-c", REJECT]
         running = process.launch([node.BINARY, *worker], log)

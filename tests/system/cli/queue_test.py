@@ -47,6 +47,7 @@ def released_records_return_and_offsets_are_managed(broker):
     broker.run("group", "reset-offsets", topic, "--queue", "-t", topic, "--to", 1)
     check_equal(take(broker, topic, "-c", 2, "--acknowledge", "release"), [1, 2], "released")
     check_equal(take(broker, topic, "-c", 1, "--acknowledge", "reject"), [1], "rejected")
+    process.wait_until(lambda: described(broker, topic)["partitions"][0]["lag"] == 3, 30, "the dead letter")
     group = described(broker, topic)
     start = 1 if node.PEER == "kafka" else 2  # Kafka stores a new start offset only with its next write
     check_equal(
