@@ -45,9 +45,11 @@ def a_granted_actor_keeps_and_replays_its_late_records():
     with started(authorizer_enable="true", super_users="User:ANONYMOUS") as broker:
         apply(broker, COUNTER + 'principal = "User:app"\ngrant_acls = true\n')
         now_ms = int(time.time() * 1000)
-        for lines in ([sale("ada", now_ms - 600_000)], [sale("bob", now_ms - HOUR_MS)]):
-            broker.produce("sales", lines)
-            broker.run("actor", "wait")
+        broker.produce("sales", [sale("ada", now_ms - 600_000)])
+        check_equal(counted(broker), 1, "the counted records")
+        lines = [sale("ada", now_ms - HOUR_MS)]
+        broker.produce("sales", lines)
+        broker.run("actor", "wait")
         check_equal(broker.consume("counter-failed").out.splitlines(), lines, "the letters")
         check_contains(broker.run("status").text, "dead letters in topic 'counter-failed'", "replay counter --skip")
         broker.run("actor", "replay", "counter", deadline_s=60)
