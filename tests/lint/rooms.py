@@ -194,7 +194,7 @@ PUBLIC = {
 INSTALLED = {
     "actors/interface": "cluster_handles",
     "runtime/base": "bytes clock cursor limits named near_word random types",
-    "runtime/metadata": "actor_definition configs/config_option security_types",
+    "runtime/metadata": "actor_definition configs/config_option defaulted security_types",
     "runtime/record": "batch_format batch_view compression record_view",
     "runtime/security": "acl crypto quota",
     "runtime/simulated": "simulated_content simulated_file_system",

@@ -95,7 +95,7 @@ def a_script_must_confirm_a_setting_that_discards(broker):
         (topic,) = broker.command("topic", "describe", "shortened")
         return {option["name"]: option["value"] for option in topic["options"]}["retention.ms"]
 
-    filled(broker, "shortened")
+    broker.create_topic("shortened")
     for line in (
         "cluster config alter -o log.retention.ms=3d",
         "topic alter shortened -o retention.ms=2d",
