@@ -153,6 +153,7 @@ private:
   }
 
   caf::event_based_actor* self_;
+  const caf::actor own_handle_{self_}; ///< its reader has only a weak one, and an actor without a handle ends
   input_scan_settings settings_;
   const placed_settings& actor_;
   partition_offsets ends_;   ///< that it covers; with `includes_peers`, of the partitions of all instances
