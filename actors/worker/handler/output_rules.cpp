@@ -85,6 +85,8 @@ void output_rules::follow(const call_settings& settings) {
   }
   if (const auto graph = settings.actors->graph(); graph && graph != graph_.lock()) {
     graph_ = graph;
+    if (!settings.actors->topics()) // a test_handler, which behaves as a finalized cluster does
+      can_store_turns_ = true;
     protects_windows_ = actor.timestamps != metadata::actor_timestamps::input
                         && std::ranges::any_of(graph->downstream_of(actor.name), &actor_graph::actor::may_have_windows);
     const auto topics = graph->outputs_in_cycle(actor.name);
