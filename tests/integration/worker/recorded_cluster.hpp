@@ -96,11 +96,12 @@ public:
              + one.waits_for + "' " + one.last_error);
   }
 
-  /// The values in the topics NAME-failed, which take the letters of actors without a dead_letter_topic.
-  std::vector<std::string> default_letters() {
+  /// The values in the topics NAME-failed, which take the letters of actors without a dead_letter_topic. A rename
+  /// copies them, so the topics of former names do not count.
+  std::vector<std::string> default_letters(const std::vector<actor_definition>& actors) {
     std::vector<std::string> values;
     for (const auto& topic : must(admin.list_topics()))
-      if (topic.name.ends_with("-failed"))
+      if (std::ranges::any_of(actors, [&](const auto& actor) { return topic.name == actor.name + "-failed"; }))
         for (const auto& letter : records(topic.name))
           values.emplace_back(letter.value());
     return values;

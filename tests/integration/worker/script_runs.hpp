@@ -180,7 +180,7 @@ private:
       return records;
     };
     return drawn_.check({.records_of = records_of,
-                         .letters = cluster_.default_letters(),
+                         .letters = cluster_.default_letters(actors_),
                          .scale = scale_,
                          .began_ms = began_ms_,
                          .ended_ms = cluster_.wall_ms(),

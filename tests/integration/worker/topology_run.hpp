@@ -204,7 +204,8 @@ private:
     if (transaction != nullptr)
       return transaction->write(record);
     writer_.send(topic, record);
-    if (drawn_.takes_asks() && random_.one_in(8))
+    // An ask does not wait for an unavailable input, so it takes the records before it along.
+    if (drawn_.takes_asks() && random_.one_in(8) && outage_ != outage::node)
       writer_.send(topic, {.key = key, .value = value, .headers = {{"reply-to", "replies"}}, .partition = partition});
     must(writer_.flush());
   }
@@ -390,7 +391,7 @@ private:
   std::string check(std::optional<std::int64_t> open_from_ms) {
     cluster_.await_actors(actors_);
     const auto sent = cluster_.records("out");
-    auto letters = cluster_.default_letters();
+    auto letters = cluster_.default_letters(actors_);
     for (const auto& earlier : earlier_letters_)
       if (const auto found = std::ranges::find(letters, earlier); found != letters.end())
         letters.erase(found);
@@ -421,7 +422,7 @@ private:
   std::string rebuild() {
     cluster_.note("rebuild");
     earlier_results_ = cluster_.records("out").size();
-    earlier_letters_ = cluster_.default_letters();
+    earlier_letters_ = cluster_.default_letters(actors_);
     const admin_requests::start_point beginning{admin_requests::start_point::kind::beginning};
     const auto plan = must(operations::plan_actor_reset(cluster_.admin, actors_.back().name, beginning));
     must(operations::reset_actor(cluster_.admin, plan));

@@ -40,22 +40,27 @@ std::string run_in_test_handler(const scenario& drawn) {
   return drawn.check(entered, handler.sent("out"), letters, drawn.open_from_ms(entered));
 }
 
-/// Runs the scenario live and as a backlog.
+/// `run` returns the differences from the model.
+void check_run(const std::string& title, const std::function<std::string()>& run,
+               const std::function<std::string()>& story = {}) {
+  std::string found;
+  try {
+    found = run();
+  } catch (const std::exception& thrown) {
+    found = std::string{"\n  "} + thrown.what();
+  }
+  if (!found.empty())
+    CAF_TEST_PRINT_ERROR(title << found << (story ? "\nafter:\n" + story() : ""));
+  CAF_CHECK(found.empty());
+}
+
 template <class Run, class Scenario>
-void check_runs(std::uint64_t seed, const Scenario& drawn, random_source& random) {
+void check_live_and_as_backlog(const std::string& title, const Scenario& drawn, random_source& random) {
   for (const auto is_live : {true, false}) {
     Run one{drawn, random.next()};
-    std::string found;
-    try {
-      found = is_live ? one.live() : one.backlog();
-    } catch (const std::exception& thrown) {
-      found = std::string{"\n  "} + thrown.what();
-    }
-    if (!found.empty())
-      CAF_TEST_PRINT_ERROR("seed " << seed << (is_live ? ", live: " : ", backlog: ") << drawn.to_string() << found
-                                   << "\nafter:\n"
-                                   << one.story());
-    CAF_CHECK(found.empty());
+    check_run(
+        title + (is_live ? ", live" : ", as a backlog"), [&] { return is_live ? one.live() : one.backlog(); },
+        [&] { return one.story(); });
   }
 }
 
@@ -67,9 +72,10 @@ CAF_TEST(the same records give the same results) {
     watch.begins(seed);
     random_source random{seed};
     const scenario drawn{seed, random};
+    const auto title = "seed " + encoded(seed) + " (" + drawn.to_string() + ")";
     if (drawn.actors.size() == 1 && drawn.entries.size() == 1 && drawn.last != "caller" && !drawn.is_current)
-      CAF_CHECK_EQUAL("seed " + encoded(seed) + run_in_test_handler(drawn), "seed " + encoded(seed));
-    check_runs<topology_run>(seed, drawn, random);
+      check_run(title + ", in a test_handler", [&] { return run_in_test_handler(drawn); });
+    check_live_and_as_backlog<topology_run>(title, drawn, random);
   }
 }
 
@@ -79,8 +85,8 @@ CAF_TEST(scripts give the same results live and as a backlog and in a trial) {
     watch.begins(seed);
     random_source random{seed};
     const script_scenario drawn{random};
-    const auto title = "seed " + encoded(seed) + ", trial: " + drawn.to_string();
-    CAF_CHECK_EQUAL(title + tried(drawn), title);
-    check_runs<script_run>(seed, drawn, random);
+    const auto title = "seed " + encoded(seed) + " (" + drawn.to_string() + ")";
+    check_run(title + ", in a trial", [&] { return tried(drawn); });
+    check_live_and_as_backlog<script_run>(title, drawn, random);
   }
 }
