@@ -81,8 +81,10 @@ CAF_TEST(the pauses of a postponed record double from a second to a minute and s
     CAF_CHECK_EQUAL(take(), -1);
     run(seconds * 200);
     CAF_REQUIRE_EQUAL(take(), 0);
+    const auto failing_ms = now.ms - began.ms;
+    const auto paused_ms = failing_ms * 81 / 100; // each pause counts as with the most jitter
     CAF_CHECK(replies[last].acquired[0]
-              == (share::acquired_range{offset{0}, offset{0}, 1, count++, now.ms - began.ms}));
+              == (share::acquired_range{offset{0}, offset{0}, 1, count++, failing_ms, paused_ms}));
   }
   auto totals = share::failures_of(stored_state());
   CAF_CHECK(totals.waiting == 1 && totals.waiting_since == began.wall && totals.failed == 0);
