@@ -83,6 +83,7 @@ CAF_TEST(counts are exact if a node is killed while state moves to disk) {
   for (std::int64_t kill_after_ms = 0; kill_after_ms < 40; kill_after_ms += 4) {
     shop cluster{{.nodes = "{count = 3}"}};
     cluster.place([=](auto& actor) {
+      actor.guarantee = actor_guarantee::exactly_once;
       actor.store_max_bytes = 1'000;
       actor.standbys = kill_after_ms / 4 % 2;
     });
