@@ -183,7 +183,7 @@ def the_permissions_that_a_dry_run_names_are_enough(_):
         broker.run(*"acl add --user * --topic * --operation read".split())
         file = broker.folder / "more.toml"
         file.write_text('topic = [{name = "new"}, {name = "dead", partitions = 9, retention_ms = -1}]')
-        for line in [*ACTOR_CHANGES, f"apply {file}"]:
+        for line in [*ACTOR_CHANGES, f"apply {file} --yes"]:
             granted = set()
             while (dry := broker.run(*line.split(), *STRICT, code=None)).returncode != 0:
                 needed = NEEDED.search(dry.err)
