@@ -6,6 +6,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/actor/actor_reset.hpp"
 #include "runtime/topology/actor_status.hpp"
 
@@ -372,11 +373,16 @@ CAF_TEST(a stream finds the rows of a table that was written before it) {
   }
 }
 
-CAF_TEST(the instances that follow a singleton start without its state) {
+CAF_TEST(the instances that follow a singleton wait for a rescale) {
   shop cluster{{.partitions = 2}};
   cluster.place([](auto& actor) { actor.placement = actor_placement::singleton; });
   cluster.write("in", numbered(8));
   CAF_REQUIRE(cluster.commits(8));
   cluster.place([](auto& actor) { actor.placement = actor_placement::spread; });
+  CAF_REQUIRE(cluster.reports("run `troupe actor rescale a`"));
+  CAF_REQUIRE(operations::rescale_actor(cluster.admin, "a", {.moved_stores = {"counts"}}));
+  cluster.write("in", numbered(8));
+  CAF_CHECK(cluster.run_until([&] { return cluster.records("out").size() == 16; }));
+  CAF_CHECK_EQUAL(std::ranges::count_if(cluster.records("out"), [](const auto& one) { return one.value() == "2"; }), 8);
   CAF_CHECK(cluster.reaches(instance_state::running, 2));
 }
