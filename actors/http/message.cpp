@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ostream> // Boost 1.74 needs it for status.hpp
 
 #include <boost/beast/http/status.hpp>
 
