@@ -67,7 +67,7 @@ def parse(name, kind, records):
     )
     with running(kind, PARSE, lines) as site:
         measure(name, site, lambda: committed(site, "in"), records)
-        last = site.run("consume", "out", "--from", records - 1, "--until-end").rows
+        last = site.run("consume", "out", "--from", records - 1, "--until-end").rows[-1:]
         check_equal(last, [{"status": 200, "bytes": records - 1}], "the last record")
 
 

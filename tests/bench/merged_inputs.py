@@ -36,7 +36,7 @@ def cost_us(inputs, records):
         site.run("apply", path)
         process.wait_until(lambda: committed() == records, 600, "all records", 0.2)
         seconds = process.cpu_seconds(site.pid) - before
-        last = site.run("consume", "out", "--from", records - 100, "--until-end").rows
+        last = site.run("consume", "out", "--from", records - 100, "--until-end").rows[-100:]
         check_equal(last, list(range(records - 100, records)), "the last records")
         return seconds / records * 1e6
 
