@@ -190,6 +190,13 @@ def check_level(broker, release):
         expect(lambda one=one: stored_level(one), level, f"metadata.version in {one.data}")
 
 
+def check_only_defaults_change(broker, file):
+    """The plan of a file that an earlier release has applied."""
+    for step in broker.command("plan", file):
+        changes = [line for line in step["details"] if not line.endswith("(default)")]
+        check_equal((bool(step["details"]), changes), (True, []), f"the changes of {step['kind']} {step['name']}")
+
+
 def verify_files(one):
     """Checks every checksum in the data directories of a stopped node."""
     for directory in data_directories(one):

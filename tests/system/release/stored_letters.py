@@ -117,7 +117,7 @@ def populate():
 def check_actor(broker):
     acls = json.loads((broker.folder / "expected.json").read_text())
     check_equal(broker.command("acl", "list"), acls, "the granted ACLs")
-    broker.run("plan", broker.folder / "app.toml", "--check")
+    released.check_only_defaults_change(broker, broker.folder / "app.toml")
     call(broker, hmac.digest(SECRET.encode(), b"ada", "sha256").hex())
     await_calls(broker, 2)
     (broker.folder / "secrets/hook.txt").write_text(NEXT_SECRET)

@@ -107,7 +107,7 @@ def check_restored(release):
     with pipeline_node(folder, is_recording=False) as (broker, _):
         released.check_level(broker, release)
         expect(lambda: committed(broker, "receipts"), sorted(keys.values()), "responses to the first keys")
-        broker.run("plan", folder / "app.toml", "--check")
+        released.check_only_defaults_change(broker, folder / "app.toml")
         append_lines(broker, 1)
         write_requests(broker, 20, 20)
         check_equal(broker.run(*WORKER, "-n", 1).out, "0\n", "the first unfinished job")

@@ -76,7 +76,7 @@ def check_restored(release):
     with script_node(released.unpack(FIXTURE, release)) as broker:
         released.check_level(broker, release)
         check_equal(broker.values("last"), ["the last record"], "the record in the journal")
-        broker.run("plan", broker.folder / "app.toml", "--check")
+        released.check_only_defaults_change(broker, broker.folder / "app.toml")
         expect(lambda: committed(broker, "reminders"), [f"{user} has 100" for user in USERS], "the timers")
         expect(lambda: committed(broker, "mail"), [f"to {user}" for user in USERS], "the delayed records")
         stored_owners.finalize_and_check_adoption(broker)

@@ -86,7 +86,7 @@ def check_restored(release):
     broker, web = web_node(released.unpack(FIXTURE, release))
     with broker:
         released.check_level(broker, release)
-        broker.run("plan", broker.folder / "app.toml", "--check")
+        released.check_only_defaults_change(broker, broker.folder / "app.toml")
         expect(lambda: waiting_jobs(broker), 2, "the jobs that wait")
         with web.await_ready().follow("/topics/receipts", (broker.folder / "last-event-id").read_text()) as stream:
             check_equal(sorted(stream.values(3)), ["ada has 2.50", "bob has 2.50", "eve has 7.00"], "the missed events")
