@@ -196,7 +196,7 @@ result<altered_resource> keeping_owner(const metadata_image& image, altered_reso
   std::erase_if(wanted.changes, [&](const config_change& one) {
     return one.key == key && one.operation == config_operation::set && one.value.value_or("").empty();
   });
-  if (!is_owned(*known))
+  if (!known->configs.contains(key))
     return wanted;
   const auto& owner = known->configs.at(key);
   const auto change = std::ranges::find(wanted.changes, key, &config_change::key);
