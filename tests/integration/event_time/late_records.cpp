@@ -138,6 +138,22 @@ CAF_TEST(the letters follow a rename and end with the state) {
   CAF_CHECK(!cluster.has_topic("counts-failed"));
 }
 
+CAF_TEST(a job keeps its late records through a restart) {
+  backlog_cluster cluster;
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "seen"}));
+  cluster.add("k", 10 * minute_ms);
+  for (const std::size_t letters : {1U, 2U}) {
+    auto job = cluster.client().run({.name = "a", .inputs = {"in"}, .outputs = {"seen"}}, twice_counted{});
+    cluster.advance(15s);
+    cluster.add("k", 30 * minute_ms);
+    cluster.advance(5s);
+    CAF_CHECK_EQUAL(cluster.values("a-failed").size(), letters);
+    CAF_CHECK_EQUAL(cluster.values("seen").size(), 1 + letters);
+    job.stop();
+    cluster.advance(5s);
+  }
+}
+
 CAF_TEST(a record gets one letter and its replay repeats no other effect) {
   testing::test_handler handler{twice_counted{}, {.name = "a", .inputs = {"in"}, .outputs = {"seen"}}};
   handler.handle("in", {.key = "k", .value = "punctual", .timestamp = 10 * minute_ms});
