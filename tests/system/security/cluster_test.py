@@ -154,6 +154,7 @@ def an_actor_gets_one_verdict_wherever_the_leader_is(made):
         '[[acl]]\nprincipal = "copier"\ntopic = "in"\ngroup = "*"\nconsumer = true\n'
         '[[acl]]\nprincipal = "copier"\ntopic = "out"\noperations = "describe"\n'
         '[[acl]]\nprincipal = "copier"\ncluster = true\noperations = "idempotent-write"\n'
+        '[[acl]]\nprincipal = "copier"\ntransactional_id = "copier-0"\noperations = "write"\n'
         '[[actor]]\nname = "copier"\ntype = "copy"\ninputs = ["in"]\noutputs = ["out"]\nplacement = "singleton"\n'
         'principal = "User:copier"\nrestart_backoff_max_ms = 500\n'
     )
