@@ -142,6 +142,8 @@ protected:
   bool checkpoint();
   /// Commits before the next step, instead of at the end of the interval.
   void request_commit() { is_commit_due_ = true; }
+  /// For a commit that covers no work of the handler. The next step needs a flush again.
+  void skip_flush() { needs_flush_ = false; }
   /// Commits within the interval, even if that interrupts a step.
   void schedule_commit();
   void commit_by(steady_instant at);

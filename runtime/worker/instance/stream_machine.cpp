@@ -77,6 +77,8 @@ bool stream_machine::commit_first_position(const batch_cursor& cursor) {
   has_position_.insert(input);
   if (!input_->has_lanes()) // which note their positions between steps
     input_->queue().note_position(cursor);
+  if (!has_uncommitted_)
+    skip_flush();
   has_uncommitted_ = true;
   request_commit();
   return checkpoint();
