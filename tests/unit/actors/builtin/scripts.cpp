@@ -193,12 +193,12 @@ CAF_TEST(a long decimal keeps its digits wherever it is moved) {
 }
 
 CAF_TEST(the digits of a decimal are kept in the state and do not reach other records) {
-  auto actor = scripted("function handle(r, state) state.first = state.first or r.value return {state.first} end");
-  CAF_CHECK_EQUAL(outcome(actor, "1.123456789012345678"), "[1.123456789012345678]");
-  CAF_CHECK_EQUAL(outcome(actor, "2"), "[1.123456789012345678]");
-  auto echo = scripted("function handle(r) return {r.value} end");
+  auto actor = scripted("function handle(r, state) state.first = state.first or r.value[1] return {state.first} end");
+  CAF_CHECK_EQUAL(outcome(actor, "[1.123456789012345678]"), "[1.123456789012345678]");
+  CAF_CHECK_EQUAL(outcome(actor, "[2]"), "[1.123456789012345678]");
+  auto echo = scripted("function handle(r) return {r.value[1]} end");
   for (const std::string number : {"1.000000000000000001", "1.000000000000000002", "1.0"})
-    CAF_CHECK_EQUAL(outcome(echo, number), "[" + number + "]");
+    CAF_CHECK_EQUAL(outcome(echo, "[" + number + "]"), "[" + number + "]");
 }
 
 CAF_TEST(an empty table takes the kind of the field that it replaces) {
