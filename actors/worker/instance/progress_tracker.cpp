@@ -84,10 +84,13 @@ void progress_tracker::start(const client::offset_map& committed, call_state& st
 void progress_tracker::follow_graph() {
   const auto& actor = *instance_.actor;
   const auto graph = actor.actors ? actor.actors->graph() : nullptr;
-  if (graph == graph_.lock())
+  const auto topics = graph ? actor.actors->topics() : nullptr;
+  if (!graph || (graph == graph_.lock() && topics == topics_.lock()))
     return;
   graph_ = graph;
-  topics_.reset();
+  topics_ = topics;
+  auto partitions_of = [&](const std::string& topic) { return topics ? topics->partitions_of(topic) : 0; };
+  reads_in_order_ = topics && graph->reads_in_order(actor.definition.name, partitions_of);
   const auto upstream = graph->upstream_of(actor.definition.name);
   core_.follow_upstream(
       {.has_actor = !upstream.empty(),
@@ -97,10 +100,11 @@ void progress_tracker::follow_graph() {
   if (lanes_ == nullptr || !actor.definition.wait_for_upstream)
     return;
   // The instances of an earlier actor interleave their outputs, so the intake looks ahead in the inputs that they
-  // write.
+  // write. It does so nowhere else, because a straggler takes the records before it along.
   std::set<std::uint8_t> written;
   for (std::uint8_t rank = 0; const auto& topic : actor.definition.inputs) {
-    if (std::ranges::any_of(upstream, [&](const auto* one) { return std::ranges::count(one->outputs, topic) > 0; }))
+    auto writes_topic = [&](const auto* one) { return std::ranges::count(one->outputs, topic) > 0; };
+    if (std::ranges::any_of(upstream, writes_topic) && graph->is_interleaved(topic, partitions_of))
       written.insert(rank);
     ++rank;
   }
@@ -111,15 +115,9 @@ void progress_tracker::follow_graph() {
 bool progress_tracker::is_input_in_order(const call_state& state) {
   const auto& actor = *instance_.actor;
   const auto has_unmerged_forwarding = actor.has_repartition_topic() && !state.settings.merges_forwarded;
-  const auto graph = actor.actors ? actor.actors->graph() : nullptr;
   // With time_of(), the partitions are not merged by their timestamps.
-  if (!graph || !state.takes_timers || has_unmerged_forwarding || actor.type.traits().has_time_of)
+  if (!state.takes_timers || has_unmerged_forwarding || actor.type.traits().has_time_of)
     return false;
-  if (const auto topics = actor.actors->topics(); topics && topics != topics_.lock()) {
-    topics_ = topics;
-    reads_in_order_ = graph->reads_in_order(actor.definition.name,
-                                            [&](const std::string& topic) { return topics->partitions_of(topic); });
-  }
   return reads_in_order_ && !is_frozen_;
 }
 

@@ -56,6 +56,16 @@ bool actor_graph::reads_in_order(const std::string& name, const partition_counts
   return actors_.contains(name) && reads_in_order(actors_.at(name), partitions_of, known);
 }
 
+bool actor_graph::is_interleaved(const std::string& topic, const partition_counts& partitions_of) const {
+  if (writers_.count(topic) != 1)
+    return writers_.contains(topic);
+  const auto& writer = actors_.at(writers_.find(topic)->second);
+  // A delay is in the order of its new timestamps, but not of the times in its records' values.
+  const auto has_delay = writer.is_delay || std::ranges::any_of(upstream_of(writer.name), &actor::is_delay);
+  order_verdicts known;
+  return has_delay || !writes_in_order(writer, partitions_of, known);
+}
+
 bool actor_graph::reads_in_order(const actor& reader, const partition_counts& partitions_of,
                                  order_verdicts& known) const {
   if (const auto [verdict, is_new] = known.try_emplace(reader.name, false); !is_new)

@@ -37,6 +37,8 @@ public:
   std::vector<std::string> outputs_in_cycle(const std::string& name) const;
   /// Whether the actors before it keep its inputs in the order of time, provided that the producers do.
   bool reads_in_order(const std::string& name, const partition_counts& partitions_of) const;
+  /// Whether actors write the topic, and may put a record behind one that has entered later.
+  bool is_interleaved(const std::string& topic, const partition_counts& partitions_of) const;
 
 private:
   /// By actor. It is false while the actor is being checked, so a cycle is not in order.

@@ -328,7 +328,9 @@ private:
                  .route = static_cast<int>(random_.below(20))};
       if (merge == merging::causes_first)
         next.side = sides[next.device] |= random_.one_in(3) ? 1 : 0;
-      if (has_skews_ && random_.one_in(6))
+      // A source may interleave its files. A straggler looks the same, so the records before it would go early.
+      const auto is_from_source = entries.at(static_cast<std::size_t>(next.side)).files > 0;
+      if (has_skews_ && !(is_from_source && merge == merging::sorted) && random_.one_in(6))
         add_skewed_event(next);
       if (id == wrong_id)
         add_event({0, next.device, at, "wrong", next.side, next.route, 30 * day_ms});
