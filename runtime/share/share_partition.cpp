@@ -309,6 +309,10 @@ void share_partition::plan_start() {
     out_.update = {epoch_};
   } else if (owner_ != 0 && is_free(read_)) {
     read_.is_in_flight = true;
+    // A fetch that arrived before the group's deletion was noticed has found the former window.
+    starts_at_earliest_ = starts_at_earliest_ || std::ranges::any_of(waiters_, [this](const waiter& one) {
+                            return one.what.fetch && asks_for_earliest(*one.what.fetch, config_);
+                          });
     is_looking_up_age_ = config_.start_age_ms && !starts_at_earliest_;
     out_.lookup = config_.starts_at_earliest || starts_at_earliest_ ? list_offset::earliest : list_offset::latest;
     if (is_looking_up_age_ && latest_ != no_offset)
