@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/operations/actor/actor_deletion.hpp"
 #include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/permission_check.hpp"
@@ -83,7 +84,7 @@ struct operation_runner {
   result<void> operator()(const topology::configure_actor& how) const {
     return admin_requests::alter_actor(admin, name, how.configs);
   }
-  result<void> operator()(topology::delete_actor) const { return admin_requests::delete_actor(admin, name); }
+  result<void> operator()(topology::delete_actor) const { return operations::delete_actor_and_offsets(admin, name); }
 
   result<void> operator()(const topology::rename_actor& how) const {
     return operations::rename_actor(admin, how.from, name).map([](bool) {});

@@ -1,13 +1,47 @@
 #include "actors/operations/actor/actor_deletion.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
+
+#include <ranges>
 
 namespace troupe::operations {
 
 namespace {
+
+/// Among the groups whose configs the user may describe.
+result<void> check_no_queue_letters(admin_client& admin, const std::vector<std::string>& topics) {
+  if (topics.empty())
+    return {};
+  auto groups = admin.list_groups();
+  if (!groups)
+    return fail(std::move(groups));
+  for (const auto& group : *groups | std::views::filter(&admin_client::group_listing::is_share)) {
+    auto configs = admin.describe_configs({admin_client::resource_type::group, group.name});
+    if (!configs && admin_requests::is_unavailable(configs.error()))
+      return fail(std::move(configs));
+    for (const auto& one : configs.value_or(std::vector<admin_client::config_entry>{}))
+      if (one.name == metadata::dead_letter_topic_config && std::ranges::count(topics, one.value.value_or("")) > 0)
+        return fail(errc::in_use, "share group '" + group.name + "' keeps its dead letters in topic '" + *one.value
+                                      + "': change or delete that group first, or keep the state");
+  }
+  return {};
+}
+
+result<void> dismiss_failed_jobs(admin_client& admin, const std::string& group) {
+  auto passed = replay_queue_letters(admin, group, {.only_checks = true, .count = 1});
+  if (passed && !passed->records.empty())
+    passed = replay_queue_letters(admin, group, {.skips = true});
+  // A deletion needs neither a dead-letter topic nor a permission on it.
+  if (passed || !admin_requests::is_unavailable(passed.error()))
+    return {};
+  return fail(passed.error().code, "cannot dismiss its dead letters: " + passed.error().detail);
+}
 
 result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan) {
   const auto actors = admin_requests::list_actors(admin);
@@ -18,7 +52,7 @@ result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan
       if (metadata::names_topic(other, topic))
         return fail(errc::in_use, "actor '" + name + "' uses topic '" + topic
                                       + "': change or delete that actor first, or keep the state");
-  return {};
+  return check_no_queue_letters(admin, plan.topics);
 }
 
 } // namespace
@@ -71,12 +105,24 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
   if (auto paused = admin_requests::control_actor(admin, name, admin_requests::actor_control::pause); !paused)
     return paused;
   return admin_requests::while_stopped(admin, name, delete_topics)
-      .and_then([&] { return admin_requests::delete_actor(admin, name); })
+      .and_then([&] { return delete_actor_and_offsets(admin, name); })
       .map_error([&](const error& why) {
         const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
         const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
         return error{why.code, cause + "; the actor stays paused, so run the command again"};
       });
+}
+
+result<void> delete_actor_and_offsets(admin_client& admin, const std::string& name) {
+  auto actor = admin_requests::find_actor(admin, name);
+  if (!actor)
+    return fail(std::move(actor));
+  if (!actor->is_queue())
+    return admin_requests::delete_actor(admin, name);
+  return admin_requests::control_actor(admin, name, admin_requests::actor_control::pause)
+      .and_then(
+          [&] { return admin_requests::while_stopped(admin, name, [&] { return dismiss_failed_jobs(admin, name); }); })
+      .and_then([&] { return admin_requests::delete_actor(admin, name); });
 }
 
 } // namespace troupe::operations

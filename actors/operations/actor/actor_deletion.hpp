@@ -14,11 +14,15 @@ struct actor_deletion {
   std::vector<std::string> unowned_topics{}; ///< these have the names of its topics, and always stay
 };
 
-/// Changes nothing. Refuses to delete a topic that another actor uses.
+/// Changes nothing. Refuses to delete a topic that another actor or a share group uses.
 result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state);
 /// The dry run.
 result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& plan);
 /// The definition goes last, so an interrupted deletion leaves a paused actor, and can be repeated.
 result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan);
+
+/// The last step of a deletion with state. A later queue of this name reads the jobs again, so the dead letters of a
+/// queue are dismissed first, if the user may replay them.
+result<void> delete_actor_and_offsets(admin_client& admin, const std::string& name);
 
 } // namespace troupe::operations
