@@ -7,6 +7,7 @@
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/instance/step_driver.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/read_denial.hpp"
 
 #include <troupe/blocking.hpp>
 #include <troupe/transactional_producer.hpp>
@@ -185,8 +186,10 @@ result<offset> visit_committed_batches(const admin_client& admin, const client::
   const auto last = current();
   if (!last.visit || last.next >= end)
     return std::min(last.next, end);
+  const auto hint =
+      last.failure == errc::permission_denied ? ": this " + metadata::read_denial_text(partition.topic) : "";
   return fail(last.failure.code, "cannot read " + partition.to_string() + " at offset "
-                                     + std::to_string(last.next.value()) + ": " + last.failure.message());
+                                     + std::to_string(last.next.value()) + ": " + last.failure.message() + hint);
 }
 
 } // namespace

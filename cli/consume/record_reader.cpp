@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/tier_admin.hpp"
 #include "runtime/base/option_check.hpp"
+#include "runtime/metadata/read_denial.hpp"
 
 namespace troupe::command {
 
@@ -176,10 +177,10 @@ void record_reader::on(const client::partition_notice& notice) {
   if (!ends_.contains(partition))
     return;
   auto where = offset_in(partition, notice.from);
-  if (notice.what == stopped)
-    return note(
-        fail(notice.why.code, "cannot read " + where + ": " + notice.why.message()
-                                  + (notice.why == errc::permission_denied ? ": this needs Read on the topic" : "")));
+  if (notice.what == stopped) {
+    const auto hint = notice.why == errc::permission_denied ? ": this " + metadata::read_denial_text(notice.topic) : "";
+    return note(fail(notice.why.code, "cannot read " + where + ": " + notice.why.message() + hint));
+  }
   if (notice.what == reset && notice.next < notice.from)
     return note(fail(errc::offset_out_of_range, where + " is beyond the end offset"));
   if ((notice.what == reset || notice.what == truncated) && on_warning_)
