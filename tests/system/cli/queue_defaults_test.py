@@ -74,6 +74,34 @@ def failed_jobs_are_kept_and_replayed(broker):
 
 
 @cases.case
+def a_group_with_the_name_of_a_deleted_one_starts_at_the_first_job(broker):
+    check_equal(work(broker, filled(broker, "again", "a", "b"), "cat").out, "ab", "the jobs of the first group")
+    broker.run("group", "delete", "again", "--yes")
+    broker.produce("again", ["c"])
+    check_equal(work(broker, "again", "cat").out, "abc", "the jobs of the second group")
+
+
+@cases.case
+def a_queue_actor_does_not_replay_the_letters_of_a_deleted_one(broker):
+    filled(broker, "large", "x" * 2000)
+    broker.create_topic("small", configs={"max.message.bytes": "1000"})
+    actor = '[[actor]]\nname = "twin"\ntype = "copy"\nmode = "queue"\ninputs = ["large"]\noutputs = ["small"]\n'
+
+    def fail_the_job(letters):
+        apply(broker, actor + "max_attempts = 2")
+        expect(lambda: "twin-failed" in topics(broker) and len(broker.values("twin-failed")), letters, "the letters")
+        check_equal(broker.command("group", "replay", "twin", "--dry-run")[0]["records"], 1, "the letters to replay")
+
+    fail_the_job(1)
+    broker.run("actor", "delete", "twin", "--delete-state", "--yes")
+    fail_the_job(2)
+    (file := broker.folder / "app.toml").write_text('topic = [{name = "large"}]')
+    broker.run("apply", file, "--prune", "--yes")
+    fail_the_job(3)
+    broker.run("actor", "delete", "twin", "--delete-state", "--yes")
+
+
+@cases.case
 def a_topic_that_only_has_the_name_is_left_alone(broker):
     filled(broker, "payments-failed", "the user's")
     work(broker, filled(broker, "payments", "a"), REJECT)
@@ -111,7 +139,8 @@ def failed_jobs_are_shown_only_to_readers_of_their_topic(_):
         work(broker, filled(broker, "secrets", "a"), REJECT)
         check_equal(broker.values("secrets-failed"), ["a"], "the dead letters")
         broker.run("acl", "add", "--user", "alice", "--operation", "read", "--topic", "secrets")
-        check_contains(broker.consume("secrets-failed", code=1).err, "secrets-failed", "Read")
+        refused = broker.consume("secrets-failed", code=1).err
+        check_contains(refused, "secrets-failed", "Read", "failed.jobs.sources")
 
 
 @cases.case
