@@ -109,8 +109,10 @@ void input_lane::add_time(std::optional<event_instant> given, std::optional<wall
     at->time = std::min(at->time, time);
   if (earlier == 0)
     return;
-  if (at->time > time && at->time - time > event_time_leap_ms && time >= second_last_)
+  if (at->time > time && at->time - time > event_time_leap_ms && time >= second_last_) {
+    at->lowered_by_ms = at->time - time;
     at->time = time;
+  }
   second_last_ = at->time;
 }
 

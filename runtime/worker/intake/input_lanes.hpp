@@ -44,6 +44,8 @@ public:
     std::int64_t offset = 0;
     event_instant time{}; ///< by which it is merged; before the epoch if it goes first
     record_origin origin{};
+    /// If the record is far ahead of its neighbours, `time` is that of the next one, and this is the difference.
+    std::int64_t lowered_by_ms = 0;
     bool is_ask = false;
     bool is_awaited = false;     ///< by a caller
     bool is_adjacent = false;    ///< to the previous item, in one batch

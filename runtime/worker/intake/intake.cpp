@@ -1,6 +1,7 @@
 #include "runtime/worker/intake/intake.hpp"
 
 #include "runtime/worker/time/invariants.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include <tuple>
 
@@ -12,10 +13,17 @@ constexpr std::size_t barriers_max = 16;
 /// For this long, a record still lets those go first that have entered later and have an earlier time.
 constexpr std::int64_t overtaking_max_ms = 1'000;
 
+/// A record that is far ahead of its neighbours is not wrong if another lane is as far. They are stragglers instead.
+event_instant time_against(const input_lane::item& one, const input_lane::item& other) {
+  const auto own = one.time + one.lowered_by_ms;
+  return own - event_time_leap_ms <= other.time + other.lowered_by_ms ? own : one.time;
+}
+
 bool goes_before(const input_lane::item& a, const input_lane::item& b) {
   if (a.origin.input == b.origin.input && a.origin.partition == b.origin.partition)
     return a.origin.offset < b.origin.offset;
-  return std::tie(a.time, a.origin.input, a.origin.partition) < std::tie(b.time, b.origin.input, b.origin.partition);
+  return std::tuple{time_against(a, b), a.origin.input, a.origin.partition}
+         < std::tuple{time_against(b, a), b.origin.input, b.origin.partition};
 }
 
 } // namespace

@@ -168,6 +168,17 @@ CAF_TEST(one wrong time does not hold up its lane) {
   CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 2, 9'000'000, 3, 4}));
 }
 
+CAF_TEST(a record between two stragglers keeps its place) {
+  intake lanes{test::merging({names.begin(), names.end()})};
+  lanes.add(batch_of(0, 0, {record_at(1), record_at(9'000'002), record_at(3)}));
+  lanes.add(batch_of(1, 0, {record_at(9'000'001), record_at(9'000'003)}));
+  lanes.add_end(names[0], offset{3});
+  std::vector<std::int64_t> times;
+  while (const auto slice = lanes.take(steady_instant{0}))
+    handle(lanes, slice, times);
+  CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 9'000'001, 9'000'002, 3, 9'000'003}));
+}
+
 CAF_TEST(records of a fast clock do not hold up their lane) {
   intake lanes{test::merging({names.begin(), names.end()})};
   lanes.set_clock(wall_instant{10});
