@@ -50,6 +50,12 @@ std::optional<wall_instant> source_reached(const call_state& state) {
   return wall_instant{state.reached_ms};
 }
 
+/// A source of files is awaited before its first report too, because it may fail to start until they can be read.
+std::optional<wall_instant> awaited_progress(const call_state& state, const handler_traits& traits) {
+  constexpr wall_instant nothing_read{1};
+  return traits.reads_files ? source_reached(state).value_or(nothing_read) : source_reached(state);
+}
+
 } // namespace
 
 progress_tracker::progress_tracker(caf::event_based_actor* self, const instance_settings& instance, intake* lanes,
@@ -193,7 +199,7 @@ time_mark progress_tracker::marks(call_state& state) {
     if (committed_.dropped_late_records == 0)
       warn("it has dropped late records: raise `grace`, or set late_records = \"keep\"");
   }
-  mark.source_reached = source_reached(state);
+  mark.source_reached = awaited_progress(state, actor.type.traits());
   mark.held_since = held_since(state);
   if (mark.held_since) { // the time of an ordered call does not go back with the clock
     const wall_instant last_ordered_call{static_cast<std::int64_t>(state.call_ids.sequence >> call_counter_bits)};
@@ -221,8 +227,8 @@ pending_work progress_tracker::report(call_state& state) {
                         time.has_default_idle && windows.open_from && !time.tables.shortest_idle_ms()};
   // A source that is starting may yet report its progress. One that has started without a report is not awaited.
   const auto has_started = state.progress.calls > 0;
-  if (source_reached(state) || !has_started)
-    work.source_reached = wall_bound{source_reached(state)};
+  if (const auto reached = awaited_progress(state, instance_.actor->type.traits()); reached || !has_started)
+    work.source_reached = wall_bound{reached};
   if (const auto status = instance_.history->status->get(); status.open_calls > 0)
     work.held_since = earlier_of(work.held_since, std::optional{wall_instant{status.oldest_call_ms}});
   return work;
