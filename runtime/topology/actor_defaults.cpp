@@ -36,6 +36,14 @@ void default_upstream_wait(metadata::actor_definition& actor, const defaults_con
     actor.wait_for_upstream.default_to(true);
 }
 
+/// With the clock's time, the results of a backlog would all count in the later windows of the present.
+void default_timestamps(metadata::actor_definition& actor, const defaults_context& context) {
+  const auto sends_windows = context.traits && context.traits->windows_show_results;
+  if (sends_windows && !actor.states_default_timestamps && context.actors != nullptr
+      && is_rolled_up(actor, *context.actors))
+    actor.timestamps = metadata::actor_timestamps::input;
+}
+
 /// A join needs no closed(), so any type with state may have late records.
 void default_late_records(metadata::actor_definition& actor, const defaults_context& context) {
   const auto traits = context.traits.value_or(handler_traits{});
@@ -63,6 +71,7 @@ metadata::actor_definition with_defaults(metadata::actor_definition declared, co
   default_retries(declared, context);
   default_on_gap(declared, context);
   default_upstream_wait(declared, context);
+  default_timestamps(declared, context);
   default_late_records(declared, context);
   default_unknown_zones(declared, context);
   return declared;

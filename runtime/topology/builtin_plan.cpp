@@ -46,6 +46,15 @@ bool may_be_overtaken(const metadata::actor_definition& actor,
   });
 }
 
+bool is_rolled_up(const metadata::actor_definition& actor,
+                  const std::map<std::string, metadata::actor_definition>& actors) {
+  const auto graph = graph_of(actors);
+  return std::ranges::any_of(graph.downstream_of(actor.name), [&](const auto* one) {
+    const auto& later = actors.at(one->name);
+    return later.type == actor.type && later.options.contains("window") && !later.options.contains("time");
+  });
+}
+
 std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,
                                          const std::map<std::string, metadata::actor_definition>& actors) {
   const auto graph = graph_of(actors);

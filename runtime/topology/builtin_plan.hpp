@@ -18,6 +18,9 @@ bool is_script_text(std::string_view key);
 /// outputs reach, do not count, because it cannot wait for them.
 bool may_be_overtaken(const metadata::actor_definition& actor,
                       const std::map<std::string, metadata::actor_definition>& actors);
+/// Whether the outputs of this `aggregate` can reach another one that chooses its windows by their timestamps.
+bool is_rolled_up(const metadata::actor_definition& actor,
+                  const std::map<std::string, metadata::actor_definition>& actors);
 /// Its inputs and tables that its own outputs can reach.
 std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,
                                          const std::map<std::string, metadata::actor_definition>& actors);
