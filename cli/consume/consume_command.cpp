@@ -1,5 +1,6 @@
 // troupe consume: prints the records of a topic.
 #include "actors/operations/byte_format.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/interruption.hpp"
@@ -22,6 +23,8 @@ namespace troupe::command {
 namespace {
 
 constexpr int parallel_jobs_max = 256;
+/// The transactions of a running actor end sooner.
+constexpr std::int64_t brief_transaction_ms = 500;
 
 struct consume_arguments {
   connection_arguments connection;
@@ -192,6 +195,37 @@ void report_start(const streams& to, const admin_client& client, const consume_a
                      "records, use --group with a new name and --from beginning");
 }
 
+/// The first offset of the oldest open transaction in each partition that has one, as far as that can be read.
+std::set<std::pair<client::named_partition, offset>> open_transactions(admin_client& admin,
+                                                                       const read_options& options) {
+  std::set<std::pair<client::named_partition, offset>> found;
+  for (const auto& name : options.topics) {
+    const auto topic = select_partitions(admin, name, options.partitions);
+    if (!topic)
+      continue;
+    const auto ends = admin.list_offsets(*topic, admin_client::latest);
+    const auto stable_ends = ends ? admin.list_offsets(*topic, admin_client::latest, true) : ends;
+    for (const auto& [partition, stable_end] : stable_ends.value_or(admin_client::partition_offsets{}))
+      if (ends->contains(partition) && stable_end < ends->at(partition))
+        found.insert({{name, partition}, stable_end});
+  }
+  return found;
+}
+
+/// --until-end stops at an open transaction, although committed records may follow it.
+void report_open_transactions(const streams& to, const admin_client& client, const read_options& options) {
+  admin_client impatient{client.access(), {.timeout_ms = hint_timeout_ms, .bootstrap_wait_ms = 0}};
+  const auto open = open_transactions(impatient, options);
+  if (open.empty())
+    return;
+  operations::sleep_ms(brief_transaction_ms);
+  for (const auto& one : open_transactions(impatient, options))
+    if (open.contains(one))
+      report(to, "an open transaction holds back the records of " + one.first.to_string() + " from offset "
+                     + std::to_string(one.second.value()) + " on; see `troupe transaction list --topic "
+                     + one.first.topic + "`");
+}
+
 int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
   auto& client = connected.admin();
   auto options = to_read_options(arguments, to);
@@ -221,6 +255,11 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
     ::signal(SIGPIPE, SIG_IGN);
   record_printer printer{arguments, *format, *selection, to.out, jobs.get()};
   progress shown{to.err, arguments.shows_progress};
+  auto report_held_records = [&] {
+    const auto is_cut_short = !printer.wants_more() || (interrupted && interrupted->has_come());
+    if (arguments.until_end && options->is_read_committed && !is_cut_short)
+      report_open_transactions(to, client, *options);
+  };
   if (arguments.is_queue) {
     auto wanted = [&] {
       shown.show([&] { return printer.summary(); });
@@ -228,9 +267,11 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
         jobs->schedule().enter(job_schedule::phase::stopping);
       return printer.wants_more() && !interrupted->has_come() ? arguments.count - printer.printed : 0;
     };
-    return report_queue(to, printer,
-                        read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted,
-                                            std::ref(printer), warn, jobs.get(), job_settings.parallel > 1}));
+    const auto end = read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted,
+                                         std::ref(printer), warn, jobs.get(), job_settings.parallel > 1});
+    if (end)
+      report_held_records();
+    return report_queue(to, printer, end);
   }
   record_reader reader{client, *options, std::ref(printer), warn};
   result<void> login;
@@ -242,6 +283,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
   if (auto closed = login ? reader.close() : login; !closed)
     return report(to, closed.error());
   selection->report_missing_fields();
+  report_held_records();
   if (printer.printed == 0 && !options->until.empty() && !options->group
       && options->from.where == admin_requests::start_point::kind::end)
     report(to,
