@@ -110,12 +110,29 @@ void output_rules::follow_topics(const call_settings& settings, const topic_cata
   }
 }
 
-std::optional<event_instant> output_rules::time_for(const call_state& call, std::string_view topic,
-                                                    const topic_limits& limits, event_instant inherited) const {
-  // Until the upgrade is finalized, windows cannot wait for a record that goes round a cycle.
-  const auto is_unawaited_turn = protects_windows_ && !can_store_turns_ && cycle_outputs_.contains(topic);
-  if (is_late_replay(call) || is_unawaited_turn)
+std::optional<event_instant> output_rules::time_without_turns(const call_state& call, std::string_view topic,
+                                                              event_instant inherited) {
+  if (cycle_outputs_.contains(topic)) {
+    if (!cycling_since_)
+      cycling_since_ = as_event_time(wall_now(call));
     return std::nullopt;
+  }
+  // A record that has come round has the clock's time. Its outputs would make those of the older records late.
+  if (cycling_since_ && inherited >= *cycling_since_)
+    floor_ = std::min(std::max(inherited, floor_.value_or(inherited)), as_event_time(wall_now(call)));
+  return std::max(inherited, floor_.value_or(inherited));
+}
+
+std::optional<event_instant> output_rules::time_for(const call_state& call, std::string_view topic,
+                                                    const topic_limits& limits, event_instant inherited) {
+  if (is_late_replay(call))
+    return std::nullopt;
+  if (protects_windows_ && !can_store_turns_) {
+    const auto time = time_without_turns(call, topic, inherited);
+    if (!time)
+      return std::nullopt;
+    inherited = *time;
+  }
   if (!limits.before_ms && !limits.after_ms) // saves reading the clock
     return inherited;
   const auto now = as_event_time(wall_now(call));

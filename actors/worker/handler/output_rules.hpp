@@ -9,6 +9,9 @@
 // clang-format on
 //
 // So its time depends only on its own cause and on the definitions, never on other records.
+//
+// Until the upgrade is finalized, windows on a node of 0.9.0 do not wait for a record that goes round a cycle. So its
+// rule holds: that record gets the clock's time, and once it has come round, no later output gets an earlier time.
 #pragma once
 
 #include "actors/worker/any_thread/topology_view.hpp"
@@ -49,7 +52,10 @@ private:
   void follow_topics(const call_settings& settings, const topic_catalog& catalog);
   /// Empty: the clock's time.
   std::optional<event_instant> time_for(const call_state& call, std::string_view topic, const topic_limits& limits,
-                                        event_instant inherited) const;
+                                        event_instant inherited);
+  /// For an instance whose turns are not awaited. Empty: the clock's time.
+  std::optional<event_instant> time_without_turns(const call_state& call, std::string_view topic,
+                                                  event_instant inherited);
 
   std::weak_ptr<const topic_catalog> catalog_;
   std::weak_ptr<const actor_graph> graph_; ///< weak, or each idle instance would keep the graph of its start
@@ -58,6 +64,8 @@ private:
   bool protects_windows_ = false; ///< a later actor may have windows, and the definition does not insist on input times
   bool can_store_turns_ = false;
   turn_log turns_;
+  std::optional<event_instant> cycling_since_; ///< when it has first given a turn the clock's time
+  std::optional<event_instant> floor_;         ///< the latest time of a record that may have come round since
 };
 
 /// As context::passes_time_on().

@@ -5,6 +5,7 @@ import json
 import pathlib
 import re
 import sys
+import time
 import tomllib
 
 import acl_text
@@ -41,6 +42,25 @@ type = "delay"
 inputs = ["refunds"]
 outputs = ["reminders"]
 options = { after = "100ms" }
+"""
+SAGA = """
+topic = [{name = "work"}, {name = "reports"}, {name = "counts"}]
+[[actor]]
+name = "saga"
+type = "lua"
+inputs = ["work"]
+outputs = ["work", "reports"]
+options.script = '''
+function handle(record, state)
+  troupe.send("reports", record.key, record.value)
+  if record.value == "begun" then troupe.tell("saga", record.key, "done") end
+end'''
+[[actor]]
+name = "counter"
+type = "aggregate"
+inputs = ["reports"]
+outputs = ["counts"]
+options.window = "1min"
 """
 
 
@@ -212,6 +232,32 @@ def acls_written_by_hand(service):
             acl_text.add_by_hand(site.brokers, acl)
         check_becomes_exactly_once(site.apply_unchanged())
         return site.finish()
+
+
+@cases.case
+def an_import_through_a_saga_counts_whole_before_finalizing(_service):
+    settings = {"allow_scripts": "true", "admin_listener": "off", "group_initial_rebalance_delay_ms": 0}
+    broker = node.Node(process.workdir("saga"), settings=settings)
+    file = broker.folder / "app.toml"
+    file.write_text(SAGA)
+    broker.binary = OLD
+    with broker:
+        broker.run("apply", file)
+        check_equal(broker.stop(), 0, "exit code of the release")
+        broker.binary = NEW
+        broker.start()
+        start_ms = int(time.time() * 1000) - 3_600_000
+        for part in range(3):
+            numbers = range(part * BATCH, (part + 1) * BATCH)
+            rows = [
+                {"key": str(number), "value": "begun", "timestamp": start_ms + number * 60_000} for number in numbers
+            ]
+            broker.produce("work", map(json.dumps, rows), "--input-format", "json")
+            broker.run("actor", "wait")
+        broker.run("actor", "close-windows", "counter", "--yes")
+        counts = [json.loads(line)["count"] for line in broker.consume("counts").out.splitlines()]
+        check_equal(sum(counts), 2 * 3 * BATCH, "the counted reports")
+        check_equal(counts[0], 1, "the reports in the window of the first record")
 
 
 if __name__ == "__main__":
