@@ -94,6 +94,18 @@ void output_rules::follow(const call_settings& settings) {
   }
 }
 
+void output_rules::load(const time_mark& mark) {
+  turns_.load(mark.turns);
+  cycling_since_ = mark.cycling_since;
+  floor_ = mark.output_floor;
+}
+
+void output_rules::store(time_mark& mark, steady_instant now) {
+  mark.turns = turns_.mark(now);
+  mark.cycling_since = can_store_turns_ ? std::nullopt : cycling_since_;
+  mark.output_floor = can_store_turns_ ? std::nullopt : floor_;
+}
+
 void output_rules::follow_topics(const call_settings& settings, const topic_catalog& catalog) {
   const auto& actor = settings.definition;
   std::int64_t inputs_after_ms = 0;

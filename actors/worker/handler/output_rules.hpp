@@ -36,7 +36,9 @@ public:
   /// Before each step. It takes up the changes of the topics and the actors.
   void follow(const call_settings& settings);
 
-  turn_log& turns() { return turns_; }
+  void load(const time_mark& mark);
+  /// For a commit.
+  void store(time_mark& mark, steady_instant now);
 
   /// For an output of the current call. Throws refused_output.
   void apply(const call_state& call, std::string_view topic, client::new_record& output);

@@ -16,7 +16,7 @@ time_mark joined_marks(const client::offset_map& committed, std::int64_t restart
   for (const auto& [input, position] : committed) {
     const auto mark = parse_input_mark(position.metadata).time;
     for (const auto time : {&time_mark::latest, &time_mark::leap, &time_mark::lone_while, &time_mark::closed_until,
-                            &time_mark::close_request})
+                            &time_mark::close_request, &time_mark::cycling_since, &time_mark::output_floor})
       all.*time = std::max(all.*time, mark.*time);
     all.has_record_events |= mark.has_record_events;
     all.is_shared |= mark.is_shared;
@@ -69,7 +69,7 @@ void progress_tracker::start(const client::offset_map& committed, call_state& st
   first_positions_ = committed;
   const auto& actor = instance_.actor->definition;
   const auto found = joined_marks(committed, actor.restart_epoch);
-  state.time().outputs.turns().load(found.turns);
+  state.time().outputs.load(found);
   if (instance_.actor->has_changelog() && instance_.image && !actor.inputs.empty()) {
     committed_ = found;
     state.event_time().load(committed_);
@@ -207,7 +207,7 @@ time_mark progress_tracker::marks(call_state& state) {
   }
   mark.is_direct = !actor.has_repartition_topic() && instance_.image
                    && instance_.image()->find_topic(metadata::repartition_topic(actor.definition.name)) != nullptr;
-  mark.turns = state.time().outputs.turns().mark(steady_now(state));
+  state.time().outputs.store(mark, steady_now(state));
   committed_ = mark;
   return mark;
 }

@@ -50,6 +50,8 @@ void for_each_word(Mark& mark, Window& window, const Visit& word) {
   word("held", mark.time.held_since);
   word("held_at", mark.time.committed_at, INT64_MAX / 2);
   word("direct", mark.time.is_direct);
+  word("cycled", mark.time.cycling_since);
+  word("floor", mark.time.output_floor);
   word("turns", mark.time.turns.count, INT64_MAX / 2);
   word("turns_from", mark.time.turns.forgotten);
   word("turned", mark.time.turns.earliest);
@@ -128,6 +130,8 @@ void input_mark::forget_event_times() {
   time.leap.reset();
   time.closed_until.reset();
   time.is_shared = false;
+  time.cycling_since.reset();
+  time.output_floor.reset();
 }
 
 bool input_mark::has_failed_ask(std::int64_t record_offset) const {

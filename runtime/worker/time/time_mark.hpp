@@ -43,6 +43,10 @@ struct time_mark {
 
   turn_mark turns{}; ///< from metadata.version 16 on
 
+  // Below metadata.version 16; see output_rules.hpp.
+  std::optional<event_instant> cycling_since{}; ///< when it has first given a turn the clock's time
+  std::optional<event_instant> output_floor{};  ///< no output inherits an earlier time
+
   friend bool operator==(const time_mark&, const time_mark&) = default;
 };
 

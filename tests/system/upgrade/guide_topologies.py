@@ -243,11 +243,12 @@ def an_import_through_a_saga_counts_whole_before_finalizing(_service):
     broker.binary = OLD
     with broker:
         broker.run("apply", file)
-        check_equal(broker.stop(), 0, "exit code of the release")
-        broker.binary = NEW
-        broker.start()
         start_ms = int(time.time() * 1000) - 3_600_000
         for part in range(3):
+            if part > 0:  # an upgrade, and then a restart
+                check_equal(broker.stop(), 0, "the node's exit code")
+                broker.binary = NEW
+                broker.start()
             numbers = range(part * BATCH, (part + 1) * BATCH)
             rows = [
                 {"key": str(number), "value": "begun", "timestamp": start_ms + number * 60_000} for number in numbers

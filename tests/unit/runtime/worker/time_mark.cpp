@@ -32,9 +32,13 @@ CAF_TEST(each member has the word that earlier releases read) {
   }
 }
 
-CAF_TEST(the turns round a cycle are stored and the floor of 0.9.0 is ignored) {
-  const time_mark time{.turns = {.count = 9, .forgotten = 4, .earliest = event_instant{7}}};
-  CAF_CHECK(parse_input_mark(to_metadata({.time = time}) + " cycled=5 floor=6").time == time);
+CAF_TEST(the turns round a cycle and the floor of a cluster that is not finalized are stored) {
+  const time_mark time{.turns = {.count = 9, .forgotten = 4, .earliest = event_instant{7}},
+                       .cycling_since = event_instant{5},
+                       .output_floor = event_instant{6}};
+  const std::string words = " cycled=5 floor=6 turns=9 turns_from=4 turned=7";
+  CAF_CHECK_EQUAL(to_metadata({.time = time}), words);
+  CAF_CHECK(parse_input_mark(words).time == time);
 }
 
 CAF_TEST(the latest time of a commit by an earlier release counts) {
