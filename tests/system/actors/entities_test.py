@@ -143,7 +143,7 @@ def a_rescale_on_a_full_disk_loses_nothing():
 
 
 @cases.case
-def an_entity_runs_without_the_acls_for_forwarding():
+def an_entity_waits_for_the_acls_for_forwarding():
     with SecureCluster(PROGRAM) as site:
         file = site.folder / "actor.toml"
         file.write_text(TOPOLOGY)
@@ -155,8 +155,12 @@ def an_entity_runs_without_the_acls_for_forwarding():
             site.admin("acl", "add", "--user", "native", "--operation", "all", *resource)
         site.admin("apply", file)
         ask = ("actor", "ask", "a", "ada", '{"amount": 1}', "--type", "deposit", "--json")
-        check_equal(site.admin(*ask).json["reply"], "1", "the balance")
+        remedy = "needs Create, Read, Write and Delete on that topic"
+        process.wait_until(
+            lambda: remedy in site.admin("actor", "describe", "a", "--json", code=None).out, 60, "the missing ACL", 0.2
+        )
         site.admin("acl", "add", "--user", "native", "--operation", "all", "--topic", "a-repartition")
+        check_equal(site.admin(*ask).json["reply"], "1", "the balance")
         site.admin("actor", "rescale", "a", "--partitions", 3)
         check_equal(site.admin(*ask).json["reply"], "2", "the balance after a rescale")
 
