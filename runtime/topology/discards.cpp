@@ -67,7 +67,8 @@ std::optional<record_loss> discards_of(const config_transition& change) {
   for (const auto& [key, loss] : losses_by_limit)
     if (change.key == key && lowers_limit(change))
       return loss;
-  if (gains_policy(change, "delete"))
+  const auto ages_by_timestamp = change.key == "retention.from" && change.from == "write" && change.to != "write";
+  if (gains_policy(change, "delete") || ages_by_timestamp)
     return record_loss::beyond_retention;
   if (gains_policy(change, "compact"))
     return record_loss::overwritten_records;

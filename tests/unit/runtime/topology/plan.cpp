@@ -123,6 +123,17 @@ CAF_TEST(turning off tiering or a backup is marked) {
   CAF_CHECK_EQUAL(summary(), "~t![remote.log.copy.disable: false -> true]");
 }
 
+CAF_TEST(counting the retention from timestamps instead of writes is marked) {
+  auto& topic = actual.topics["t"];
+  topic.defaults["retention.from"] = "timestamp";
+  desired.topics["t"].configs = {{"retention.from", "write"}};
+  topic.overrides = {};
+  CAF_CHECK_EQUAL(summary(), "~t[retention.from: timestamp -> write]");
+  topic.overrides = {{"retention.from", "write"}};
+  desired.topics["t"].configs = {{"retention.from", "timestamp"}};
+  CAF_CHECK_EQUAL(summary(), "~t![retention.from: write -> timestamp]");
+}
+
 CAF_TEST(an actor needs its topics and a node with its type) {
   auto& actor = desired.actors["a"] = {"a", "count", {"t"}, {"u"}};
   CAF_CHECK_EQUAL(summary(), "?actor a outputs?actor a type");
