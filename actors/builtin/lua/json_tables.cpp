@@ -6,7 +6,10 @@
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cmath>
+#include <limits>
 #include <optional>
 
 namespace troupe::builtin::lua {
@@ -54,6 +57,14 @@ int any_to_number(lua_State* vm) {
     lua_replace(vm, 1);
   }
   return lua_tocfunction(vm, lua_upvalueindex(1))(vm);
+}
+
+/// As "%.17g" writes a double, such as 19.989999999999998 for 19.99. Its shortest form then loses nothing.
+bool is_printed_double(std::string_view digits, double value) {
+  constexpr auto precision = std::numeric_limits<double>::max_digits10;
+  std::array<char, 2 * std::size_t{precision}> text{};
+  const auto printed = std::to_chars(text.begin(), text.end(), value, std::chars_format::general, precision);
+  return digits == std::string_view{text.begin(), printed.ptr};
 }
 
 /// False if the number would be written with other digits.
@@ -306,7 +317,8 @@ private:
       return;
     }
     // print_entry() has written the long decimals that are in their own fields, so a decoded field has a short one.
-    if (known != nullptr && (parent == nullptr || !parent->decoded_position(key_slots_[depth_ - 1])))
+    if (known != nullptr && !is_printed_double(known->digits, value)
+        && (parent == nullptr || !parent->decoded_position(key_slots_[depth_ - 1])))
       reject("it is " + known->digits.substr(0, 40)
              + " or another number of the input that Lua cannot tell from it; leave both in their fields");
     json::print_real(out_, value);

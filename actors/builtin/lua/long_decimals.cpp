@@ -28,8 +28,8 @@ void long_decimals::note(double value, const std::string& digits, bool is_shorte
   const auto [known, is_new] = long_.try_emplace(value, written_form{digits});
   if (is_new)
     digit_bytes_ += digits.size();
-  else if (known->second.digits != digits)
-    known->second.is_ambiguous = true;
+  else if (known->second.digits != digits) // the longer one is the one that rounding would harm
+    known->second = {digits.size() > known->second.digits.size() ? digits : known->second.digits, true};
 }
 
 const long_decimals::written_form* long_decimals::find(double value) {

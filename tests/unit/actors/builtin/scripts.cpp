@@ -201,6 +201,12 @@ CAF_TEST(the digits of a decimal are kept in the state and do not reach other re
     CAF_CHECK_EQUAL(outcome(echo, "[" + number + "]"), "[" + number + "]");
 }
 
+CAF_TEST(two ways to print one double fail no record) {
+  auto actor = scripted("function handle(r, state) state.price = r.value[1] return {state.price} end");
+  CAF_CHECK_EQUAL(outcome(actor, "[19.989999999999998]"), "[19.989999999999998]");
+  CAF_CHECK_EQUAL(outcome(actor, "[19.99]"), "[19.99]");
+}
+
 CAF_TEST(an empty table takes the kind of the field that it replaces) {
   auto actor = scripted(R"(function handle(r)
     local v = r.value
