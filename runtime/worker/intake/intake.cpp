@@ -184,11 +184,11 @@ bool intake::leaves_out(std::size_t index, steady_instant now) {
 
 input_slice intake::cut(const contest& next, const barrier* within) {
   auto& lane = lane_at(*next.first);
-  const auto end = within != nullptr ? std::optional{within->round.covers[next.first->partition]} : std::nullopt;
+  const auto* end = within != nullptr ? &within->round.covers[next.first->partition] : nullptr;
   std::size_t count = 1;
   for (; count < lane.size(); ++count)
     if (const auto& item = lane[count];
-        !item.is_adjacent || is_reached(end, offset{item.offset})
+        !item.is_adjacent || (end != nullptr && *end <= offset{item.offset})
         || (next.second != nullptr && !(lane.is_timed(count) && goes_before(item, *next.second))))
       break;
   auto slice = lane.take(count);
