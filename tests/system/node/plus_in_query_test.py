@@ -63,7 +63,8 @@ def groups_are_decoded(broker):
         check_equal(get(broker, f"group?name={written}")["name"], name, "the group")
         check_equal([one["name"] for one in get(broker, f"groups?filter={written}")["groups"]], [name], "the filter")
     configs = get(broker, "configs?type=group&name=web%2Bshop")["configs"]
-    check_equal([one["value"] for one in configs if one["source"] == "group"], ["7000"], "its config")
+    own = {one["name"]: one["value"] for one in configs if one["source"] == "group"}
+    check_equal(own.get("share.delivery.backoff.ms"), "7000", "its config")
     status, body = console_api.Console(broker.admin_port).send("GET", "group?name=no+one")
     check_equal((status, "no one" in body["error"]), (404, True), f"a missing group: {body}")
 

@@ -93,9 +93,9 @@ CAF_TEST(words that an option takes) {
   CAF_CHECK_EQUAL(candidates({"restore", "--from", ""}), words{});
   CAF_CHECK_EQUAL(candidates({"tier", "verify", "--addressing", "p"}), (words{"path"}));
   CAF_CHECK_EQUAL(candidates({"topic", "create", "x", "--option", "retention."}),
-                  (words{"retention.bytes=", "retention.ms="}));
+                  (words{"retention.bytes=", "retention.from=", "retention.ms="}));
   CAF_CHECK_EQUAL(candidates({"topic", "alter", "x", "--reset", "retention."}),
-                  (words{"retention.bytes", "retention.ms"}));
+                  (words{"retention.bytes", "retention.from", "retention.ms"}));
   CAF_CHECK_EQUAL(candidates({"node", "--set", "log_f"}), (words{"log_format="}));
   CAF_CHECK_EQUAL(candidates({"node", "--nonsense=x"}), words{});
 }

@@ -103,6 +103,7 @@ CAF_TEST(every default is allowed and every option has a sentence) {
     changes.settings = {std::string{row.name} + "=" + text};
     node_options expected;
     expected.names_sasl_mechanisms = row.name == "sasl_enabled_mechanisms";
+    expected.authorizer_enable_is_set = row.name == "authorizer_enable";
     expected.offsets_topic_replication_factor_is_set = row.name == "offsets_topic_replication_factor";
     expected.transaction_state_log_replication_factor_is_set = row.name == "transaction_state_log_replication_factor";
     CAF_CHECK(options_of("", changes) == expected);

@@ -297,7 +297,7 @@ CAF_TEST(a window closes on a quiet input whatever the format of its times) {
            {"", "1970-01-01T01:01:01.123456+01:00"},
            {"time_format = '%s'", "61.5"},
            {"time_format = '%d/%b/%Y:%H:%M:%S %z'", "01/JAN/1970:02:01:01 +0200"}}) {
-    const auto options = "window = '1min'\ntime = 'value'\nlate = 'late'\n" + format;
+    const auto options = "window = '1min'\ntime = 'value'\nlate = 'late'\nidle = '5s'\n" + format;
     auto actor = started("aggregate", options);
     actor.tell("k", time);
     actor.advance(2min);

@@ -11,6 +11,7 @@ namespace {
 
 struct retention_fixture : controller_fixture {
   retention_fixture() {
+    core.features().connected(node_id{1}, supported_features());
     add_broker(1);
     spread("input", {1});
     spread("output", {1});
