@@ -1,8 +1,8 @@
 #include "actors/builtin/credential_file.hpp"
 
 #include "actors/builtin/user_file.hpp"
-#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/security/text.hpp"
 
 #include <fcntl.h>
 
@@ -22,7 +22,10 @@ std::string read_credential(const std::vector<std::string>& directories, const s
   const std::int64_t size_bytes = file ? file->status().st_size : 0;
   if (size_bytes == 0 || size_bytes > credential_file_max_bytes)
     throw std::runtime_error{printable(path) + " is missing, empty or larger than 1 MiB"};
-  return std::string{strings::trim(file->read(0, size_bytes), " \t\r\n\xEF\xBB\xBF")};
+  const auto found = security::parse_secret(file->read(0, size_bytes), path);
+  if (!found)
+    throw std::runtime_error{found.error().detail};
+  return found->reveal();
 }
 
 } // namespace troupe::builtin

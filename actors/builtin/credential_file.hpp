@@ -6,7 +6,7 @@
 
 namespace troupe::builtin {
 
-/// Without the blanks and a byte order mark around it. `directories` are the node's file_directories. Throws
+/// By the rule of security::parse_secret(), so never empty. `directories` are the node's file_directories. Throws
 /// std::runtime_error, whose text has nothing of the content.
 std::string read_credential(const std::vector<std::string>& directories, const std::string& path);
 

@@ -22,16 +22,19 @@ result<std::string> read_small_file(const std::string& path) {
   return std::string{without_byte_order_mark(*text)};
 }
 
+result<secret> parse_secret(std::string_view content, std::string_view path) {
+  if (content.starts_with("\xff\xfe") || content.starts_with("\xfe\xff"))
+    return fail(errc::invalid_config, printable(path) + " is UTF-16; save it as UTF-8");
+  if (content.find('\0') != content.npos)
+    return fail(errc::invalid_config, printable(path) + " has NUL bytes, so it is UTF-16 or binary; save it as UTF-8");
+  const auto text = strings::trim(without_byte_order_mark(content));
+  if (text.empty())
+    return fail(errc::invalid_config, printable(path) + " is empty");
+  return secret{std::string{text}};
+}
+
 result<secret> read_secret_file(const std::string& path) {
-  auto text = read_small_file(path);
-  if (!text)
-    return fail(std::move(text));
-  text->erase(text->find_last_not_of("\r\n") + 1);
-  if (text->empty())
-    return fail(errc::invalid_config, path + " is empty");
-  if (text->find('\0') != std::string::npos)
-    return fail(errc::invalid_config, path + " is not UTF-8 text");
-  return secret{std::move(*text)};
+  return read_small_file(path).and_then([&](const std::string& content) { return parse_secret(content, path); });
 }
 
 } // namespace troupe::security

@@ -21,7 +21,10 @@ std::optional<Enum> parse_name(std::span<const std::string_view> names, std::str
 
 /// A file or pipe of up to 4 MiB, without a leading byte order mark. The error names the path.
 result<std::string> read_small_file(const std::string& path);
-/// A password or token: the file's content without trailing line ends. An empty one is an error.
+/// The one rule for all secret files: the secret is the content without a byte order mark and the blanks around it.
+/// A blank, UTF-16 or binary file is an error, which names the path and has nothing of the content.
+result<secret> parse_secret(std::string_view content, std::string_view path);
+/// The password or token in a file or pipe, by parse_secret().
 result<secret> read_secret_file(const std::string& path);
 
 } // namespace troupe::security

@@ -32,10 +32,7 @@ void secret_functions::check_access() const {
 
 std::string secret_functions::read(const std::string& name, const std::string& path) const {
   try {
-    auto secret = read_credential(files_.directories, path);
-    if (secret.empty()) // with which anybody could sign
-      throw std::runtime_error{"its file is blank"};
-    return secret;
+    return read_credential(files_.directories, path);
   } catch (const std::runtime_error& thrown) {
     throw std::runtime_error{"cannot read options.secret_files." + name + ": " + thrown.what()};
   }
