@@ -13,7 +13,7 @@ libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libi
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
   libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev libcctz-dev libsimdjson-dev libxxhash-dev
   liblua5.4-dev)
-inputs=("${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev libutfcpp-dev tzdata)
+inputs=("${libraries[@]}" libjs-chart.js librocksdb-dev libpq-dev libprotoc-dev libutfcpp-dev tzdata)
 build=("${compiler[@]}" "${inputs[@]}")
 # For configuring the tests and examples.
 tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
@@ -25,7 +25,7 @@ packages_of() {
     sysroot) echo "${inputs[@]}" librdkafka-dev base-files libc-bin ca-certificates busybox bash ;;
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" python3 kcat ;;
-    test) echo "${tests[@]}" curl kcat logrotate patch openssl python3-venv zsh ;;
+    test) echo "${tests[@]}" curl kcat logrotate patch openssl python3-venv zsh postgresql pgbouncer ;;
     test-slow) echo "$(packages_of test)" nginx-light ;;
     mutants) echo "$(packages_of test)" rsync ;;
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;

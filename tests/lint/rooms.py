@@ -56,6 +56,7 @@ ROOMS = {
         "runtime/wire",
     ],
     "runtime/raft": ["runtime/base"],
+    "runtime/postgres": ["runtime/base"],
     "runtime/schema": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],

@@ -1,0 +1,1 @@
+troupe_library(runtime/postgres DEPENDS runtime/base)
