@@ -6,10 +6,7 @@
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <cmath>
-#include <limits>
 #include <optional>
 
 namespace troupe::builtin::lua {
@@ -59,30 +56,30 @@ int any_to_number(lua_State* vm) {
   return lua_tocfunction(vm, lua_upvalueindex(1))(vm);
 }
 
-/// As "%.17g" writes a double, such as 19.989999999999998 for 19.99. Its shortest form then loses nothing.
-bool is_printed_double(std::string_view digits, double value) {
-  constexpr auto precision = std::numeric_limits<double>::max_digits10;
-  std::array<char, 2 * std::size_t{precision}> text{};
-  const auto printed = std::to_chars(text.begin(), text.end(), value, std::chars_format::general, precision);
-  return digits == std::string_view{text.begin(), printed.ptr};
+/// False if the number would be written with other digits.
+bool push_decimal(lua_State* vm, const std::string& digits, double nearest) {
+  std::string shortest;
+  json::print_real(shortest, nearest);
+  auto& call = sandbox::of(vm);
+  const auto number = call.decimals().number_for(digits, nearest, shortest == digits);
+  if (call.decimals().size_bytes() > call.limits().memory_bytes)
+    raise_error(vm, "the decimals that this call has read need more than options.memory_limit");
+  if (!number) {
+    push_long_number(vm, digits);
+    return true;
+  }
+  lua_pushnumber(vm, *number);
+  return shortest == digits;
 }
 
-/// False if the number would be written with other digits.
+/// Likewise.
 bool push_number(lua_State* vm, const std::string& digits) {
-  if (const auto integer = strings::to_number<lua_Integer>(digits)) {
+  if (const auto integer = strings::to_number<lua_Integer>(digits))
     lua_pushinteger(vm, *integer);
-  } else if (const auto real = strings::to_number<double>(digits); real && digits.find_first_of(".eE") != digits.npos) {
-    lua_pushnumber(vm, *real);
-    std::string shortest;
-    json::print_real(shortest, *real);
-    auto& call = sandbox::of(vm);
-    call.decimals().note(*real, digits, shortest == digits);
-    if (call.decimals().size_bytes() > call.limits().memory_bytes)
-      raise_error(vm, "the decimals that this call has read need more than options.memory_limit");
-    return shortest == digits;
-  } else {
+  else if (const auto real = strings::to_number<double>(digits); real && digits.find_first_of(".eE") != digits.npos)
+    return push_decimal(vm, digits, *real);
+  else
     push_long_number(vm, digits);
-  }
   return true;
 }
 
@@ -282,7 +279,7 @@ public:
     else if (lua_isinteger(vm_, index))
       out_ += std::to_string(lua_tointeger(vm_, index));
     else if (type == LUA_TNUMBER && (is_describing() || std::isfinite(lua_tonumber(vm_, index))))
-      print_decimal(lua_tonumber(vm_, index), parent);
+      print_decimal(lua_tonumber(vm_, index));
     else if (type == LUA_TBOOLEAN)
       out_ += lua_toboolean(vm_, index) != 0 ? "true" : "false";
     else if (type == LUA_TUSERDATA)
@@ -310,18 +307,14 @@ private:
     json::print_string(out_, printable(text));
   }
 
-  void print_decimal(double value, const open_table* parent) {
-    const auto* known = is_describing() ? nullptr : sandbox::of(vm_).decimals().find(value);
-    if (known != nullptr && !known->is_ambiguous) {
-      out_ += known->digits;
-      return;
-    }
-    // print_entry() has written the long decimals that are in their own fields, so a decoded field has a short one.
-    if (known != nullptr && !is_printed_double(known->digits, value)
-        && (parent == nullptr || !parent->decoded_position(key_slots_[depth_ - 1])))
-      reject("it is " + known->digits.substr(0, 40)
-             + " or another number of the input that Lua cannot tell from it; leave both in their fields");
-    json::print_real(out_, value);
+  /// `original` is the text that its field had when it was decoded.
+  void print_decimal(double value, std::string_view original = {}) {
+    if (const auto* digits = sandbox::of(vm_).decimals().digits_of(value))
+      out_ += *digits;
+    else if (!original.empty() && strings::to_number<double>(original) == value)
+      out_ += original;
+    else
+      json::print_real(out_, value);
   }
 
   /// An empty table that the script has made takes the kind of the field that it replaces.
@@ -381,8 +374,8 @@ private:
     key_slots_[depth_++] = lua_gettop(vm_);
     table.push_value();
     const auto digits = lua_type(vm_, -1) == LUA_TNUMBER && !lua_isinteger(vm_, -1) ? table.original() : "";
-    if (!digits.empty() && strings::to_number<double>(digits) == lua_tonumber(vm_, -1))
-      out_ += digits;
+    if (!digits.empty() && std::isfinite(lua_tonumber(vm_, -1)))
+      print_decimal(lua_tonumber(vm_, -1), digits);
     else
       print(-1, &table);
     out_ += ',';

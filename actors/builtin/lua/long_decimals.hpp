@@ -1,9 +1,12 @@
-// The digits of the decimals that a call of a script has read, and that a Lua number cannot hold. A script computes
-// with the nearest double, and that double is written with these digits wherever the script has moved it.
+// The decimals that a call of a script has read, and that have more digits than a Lua number holds.
+//
+// Rule: within a call, different decimals are different Lua numbers. A long decimal gets the nearest double that stands
+// for nothing else, and that double is written with its digits wherever the script has moved it. A double with a short
+// form, such as 0.1, always stands for that form, because the script may have it as a constant.
 #pragma once
 
 #include <map>
-#include <set>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,24 +14,24 @@ namespace troupe::builtin::lua {
 
 class long_decimals {
 public:
-  struct written_form {
-    std::string digits;
-    bool is_ambiguous = false; ///< the call has read another number with the same double
-  };
-
-  /// For each decimal that is read. `is_shortest` says that `value` prints as `digits`.
-  void note(double value, const std::string& digits, bool is_shortest);
-  /// Null unless a long decimal has this value.
-  const written_form* find(double value);
+  /// The Lua number for a JSON number with a point or an exponent. `nearest` is its double, and `is_shortest` says that
+  /// this prints as `digits`. Nothing if all the doubles around it stand for other decimals.
+  std::optional<double> number_for(const std::string& digits, double nearest, bool is_shortest);
+  /// Null unless the value stands for a long decimal.
+  const std::string* digits_of(double value) const;
   /// An estimate.
   std::size_t size_bytes() const;
   void clear();
 
 private:
-  std::map<double, written_form> long_;
-  /// The other decimals. Few calls read a long one, so they are sorted only when find() needs them.
-  std::vector<double> unsorted_short_;
-  std::set<double> short_;
+  void take(double value, std::string digits);
+  /// Nothing if the double is free.
+  std::optional<std::string> meaning_of(double value) const;
+
+  std::map<double, std::string> taken_;
+  /// Long decimals that are the shortest form of their double. Most calls read no other kind, so these join `taken_`
+  /// only when it gets its first entry.
+  std::vector<double> shortest_forms_;
   std::size_t digit_bytes_ = 0;
 };
 

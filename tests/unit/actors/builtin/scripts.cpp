@@ -186,7 +186,9 @@ CAF_TEST(a long decimal keeps its digits wherever it is moved) {
            {"return {total = v.a, list = {v.a}}", R"({"list":[1.123456789012345678],"total":1.123456789012345678})"},
            {"return {v.a * 2, type(v.a)}", R"([2.2469135780246914,"number"])"},
            {"return v", input},
-           {"return {x = v.c}", "another number of the input that Lua cannot tell from it"}}) {
+           {"return {v.c, v.b, 0.1}", "[0.10000000000000000001,0.1,0.1]"},
+           {"return {v.b == 0.1, v.c == 0.1, v.c > v.b}", "[true,false,true]"},
+           {"v.a, v.b, v.c = nil, v.c, v.b return v", R"({"b":0.10000000000000000001,"c":0.1})"}}) {
     auto actor = scripted("function handle(r) local v = r.value " + body + " end");
     CHECK_CONTAINS(outcome(actor, input), expected);
   }
@@ -201,10 +203,43 @@ CAF_TEST(the digits of a decimal are kept in the state and do not reach other re
     CAF_CHECK_EQUAL(outcome(echo, "[" + number + "]"), "[" + number + "]");
 }
 
-CAF_TEST(two ways to print one double fail no record) {
-  auto actor = scripted("function handle(r, state) state.price = r.value[1] return {state.price} end");
-  CAF_CHECK_EQUAL(outcome(actor, "[19.989999999999998]"), "[19.989999999999998]");
-  CAF_CHECK_EQUAL(outcome(actor, "[19.99]"), "[19.99]");
+CAF_TEST(different decimals are different numbers within a call) {
+  auto actor = scripted(R"(function handle(r, state)
+    local before = state.amount
+    state.amount = r.value[1]
+    return {before or 0, state.amount, (before or 0) < state.amount}
+  end)");
+  std::string before = "0";
+  for (const auto& [amount, has_grown] : text_pairs{{"1.123456789012345678", "true"},
+                                                    {"1.123456789012345679", "true"},
+                                                    {"1.123456789012345679", "false"},
+                                                    {"1.1234567890123457", "true"},
+                                                    {"1.123456789012345677", "false"},
+                                                    {"-0.99999999999999999999", "false"},
+                                                    {"-1.0", "false"},
+                                                    {"1.00000000000000000001e+3", "true"},
+                                                    {"1000.0", "false"}}) {
+    CAF_CHECK_EQUAL(outcome(actor, "[" + amount + "]"), "[" + before + "," + amount + "," + has_grown + "]");
+    before = amount;
+  }
+}
+
+CAF_TEST(any number of decimals with one double can be moved) {
+  std::string list;
+  for (int last = 11; last < 40; last += 2)
+    list += (list.empty() ? "[" : ",") + std::string{"1.1234567890123456789"} + std::to_string(last);
+  list += "]";
+  auto actor = scripted("function handle(r) return table.move(r.value, 1, #r.value, 1, {}) end");
+  CAF_CHECK_EQUAL(outcome(actor, list), list);
+}
+
+CAF_TEST(two ways to print one double are one number) {
+  auto actor = scripted(R"(function handle(r, state)
+    state.price = r.value[1]
+    return {state.price, state.price == 19.99, r.value}
+  end)");
+  CAF_CHECK_EQUAL(outcome(actor, "[19.989999999999998]"), "[19.99,true,[19.989999999999998]]");
+  CAF_CHECK_EQUAL(outcome(actor, "[19.99]"), "[19.99,true,[19.99]]");
 }
 
 CAF_TEST(an empty table takes the kind of the field that it replaces) {
