@@ -1,6 +1,7 @@
 #include "actors/builtin/http_endpoint.hpp"
 
 #include "actors/builtin/credential_file.hpp"
+#include "config/node/allowed_url.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/strings.hpp"
@@ -159,12 +160,12 @@ node_permissions::node_permissions(const config::node_options& node) {
     if (!directory.empty())
       directories.emplace_back(directory);
   for (auto url : metadata::split_list(node.allowed_urls))
-    if (auto prefix = security::comparable_url(std::string{url}))
+    if (auto prefix = config::comparable_allowed_url(std::string{url}))
       urls.push_back(std::move(*prefix));
 }
 
 bool node_permissions::allows(const std::string& url) const {
-  const auto wanted = security::comparable_url(url);
+  const auto wanted = config::comparable_allowed_url(url);
   return wanted && std::ranges::any_of(urls, [&](const std::string& prefix) { return wanted->starts_with(prefix); });
 }
 

@@ -1,5 +1,6 @@
 // The checks and derived values that need all of a node's options to have been read.
 #include "config/node/admin_listener.hpp"
+#include "config/node/allowed_url.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/node/http_listener.hpp"
 #include "config/node/listener.hpp"
@@ -12,7 +13,6 @@
 #include "config/text/text.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/directories/directory_paths.hpp"
-#include "runtime/security/http_client.hpp"
 
 #include <cctype>
 #include <filesystem>
@@ -85,7 +85,7 @@ void node_reading::check_allowed_urls() {
     if (url.find_first_of("*?#") != url.npos)
       found.push_back({where("allowed_urls"), "'allowed_urls' contains a wildcard, a query or a fragment",
                        "write a URL such as https://example.com/hooks, which also allows the paths below it"});
-    else if (auto valid = security::comparable_url(std::string{url}); !valid && !url.empty())
+    else if (auto valid = comparable_allowed_url(std::string{url}); !valid && !url.empty())
       found.push_back({where("allowed_urls"), "'allowed_urls' contains an invalid URL", valid.error().detail});
 }
 

@@ -11,7 +11,7 @@ namespace troupe {
 
 namespace {
 
-std::string choose_ca_file(const std::filesystem::path& root) {
+std::string choose_ca_file(const std::string& fallback) {
   if (const auto* chosen = std::getenv("SSL_CERT_FILE"); chosen && *chosen != '\0')
     return chosen;
   for (const auto* path : {"/etc/ssl/certs/ca-certificates.crt",                // Debian, Ubuntu, Arch, Alpine
@@ -20,7 +20,7 @@ std::string choose_ca_file(const std::filesystem::path& root) {
                            "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"})
     if (::access(path, F_OK) == 0)
       return path;
-  return root / "share/ca-certificates.crt";
+  return fallback;
 }
 
 /// The loader is lib/NAME, and the program libexec/NAME.
@@ -31,8 +31,8 @@ std::optional<bundle> find_bundle() {
   if (loader.parent_path().filename() != "lib"
       || !std::filesystem::is_regular_file(root / "libexec" / loader.filename(), ignored))
     return std::nullopt;
-  return bundle{root / "bin" / loader.filename(), root / "lib/ossl-modules", root / "lib/locale", choose_ca_file(root),
-                root / "share/zoneinfo"};
+  return bundle{root / "bin" / loader.filename(), root / "lib/ossl-modules", root / "lib/locale",
+                choose_ca_file(root / "share/ca-certificates.crt"), root / "share/zoneinfo"};
 }
 
 /// Before main(), because the environment may only change while there is one thread.
@@ -61,6 +61,10 @@ std::optional<bundle> find_bundle() {
 const std::optional<bundle>& running_bundle() {
   static const auto found = find_bundle();
   return found;
+}
+
+std::string system_ca_file() {
+  return running_bundle() ? running_bundle()->ca_file : choose_ca_file("/etc/ssl/certs/ca-certificates.crt");
 }
 
 locale_t unicode_locale() {

@@ -22,6 +22,9 @@ struct bundle {
 /// Empty unless this process was started from such a folder.
 const std::optional<bundle>& running_bundle();
 
+/// The authorities that this process trusts by default, for a library that does not look for them itself.
+std::string system_ca_file();
+
 /// The character classes of C.UTF-8, or null if that locale is not installed.
 locale_t unicode_locale();
 

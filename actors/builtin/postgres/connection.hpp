@@ -31,8 +31,7 @@ private:
 /// The result of a statement, in PostgreSQL's text format.
 class postgres_rows {
 public:
-  /// Takes ownership.
-  explicit postgres_rows(pg_result* result);
+  explicit postgres_rows(std::shared_ptr<pg_result> result);
 
   int size() const;
   bool empty() const { return size() == 0; }
@@ -82,28 +81,32 @@ public:
 
   /// Runs a command that starts a copy in both directions, such as START_REPLICATION.
   void start_copy(const std::string& command);
-  /// The next message of the copy, valid until the next call. Nothing if none arrives within `patience`.
-  std::optional<std::string_view> read_copy(std::chrono::milliseconds patience = {});
+  /// The next message of the copy, valid until the next call. Nothing if none has arrived.
+  std::optional<std::string_view> read_copy();
   void write_copy(std::string_view message);
 
 private:
-  using deadline = std::optional<std::chrono::steady_clock::time_point>;
+  using time_point = std::chrono::steady_clock::time_point;
 
   void finish_connecting();
   pg_conn* open_connection() const;
-  deadline statement_deadline() const;
-  /// False if the deadline has passed.
-  bool wait_for_socket(short events, deadline until);
-  void send_pending(deadline until);
-  std::shared_ptr<pg_result> next_result(deadline until);
-  postgres_rows last_result();
-  postgres_error error_of(const pg_result* result) const;
+  /// Whether one of poll()'s events has happened.
+  bool wait_for_socket(short events, std::chrono::milliseconds patience);
+  /// Waits a moment and reads what has arrived, for a statement that started at `began`.
+  void wait_for_server(short events, time_point began);
+  void send_pending(time_point began);
+  std::shared_ptr<pg_result> last_result();
+  /// For an error that ends the session, not only the statement.
+  void refuse_fatal_error(const pg_result* result);
+  static postgres_error error_of(const pg_result* result);
+  /// Takes the outcome of a call of libpq that fails only with its connection.
+  void require(bool has_succeeded);
   [[noreturn]] void close_with(const std::string& why);
 
   postgres_access access_;
   postgres_session session_;
   std::shared_ptr<pg_conn> connection_;
-  std::shared_ptr<char> copy_message_;
+  std::unique_ptr<char, void (*)(void*)> copy_message_{nullptr, nullptr};
 };
 
 } // namespace troupe::builtin

@@ -19,7 +19,8 @@ constexpr node_row general_rows[] = {
     node_row{"file_directories", option_kind::list, &node_options::file_directories, 0, 0, "",
              "Directories that file_source and file_sink may use on this node; none by default."},
     node_row{"allowed_urls", option_kind::list, &node_options::allowed_urls, 0, 0, "",
-             "URLs that http actors may call from this node, each with the paths below it; none by default."},
+             "URLs that built-in actors may use from this node, each with the paths below it: http://, https://, "
+             "postgresql://USER@HOST/DATABASE and s3://. None by default."},
     node_row{"allow_scripts", boolean, &node_options::allow_scripts, 0, 0, "",
              "Whether this node runs actors of the type lua. Their scripts run in its process."},
     node_row{"rack", text, &node_options::rack, 0, 0, "",
