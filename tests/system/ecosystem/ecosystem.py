@@ -211,16 +211,16 @@ def debezium_captures_each_change_once_across_crashes():
     plugins = {"plugin.path": jars_of("debezium").parent}
     with (
         cluster.Cluster(process.workdir("debezium"), settings=SETTINGS) as brokers,
-        postgres.server(brokers.folder / "postgres.log") as port,
+        postgres.Server(brokers.folder) as database,
     ):
         url = f"http://127.0.0.1:{process.free_port()}"
         connector = {
             "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
             "plugin.name": "pgoutput",
             "database.hostname": "127.0.0.1",
-            "database.port": str(port),
+            "database.port": str(database.port),
             "database.user": "postgres",
-            "database.dbname": "postgres",
+            "database.dbname": "shop",
             "topic.prefix": "shop",
             "topic.creation.default.partitions": "1",
             "topic.creation.default.replication.factor": "3",
@@ -232,14 +232,14 @@ def debezium_captures_each_change_once_across_crashes():
         wanted = []
 
         def insert(first, operation="c"):
-            postgres.execute(port, f"INSERT INTO orders SELECT generate_series({first}, {first + 199}), 1.5")
+            database.sql(f"INSERT INTO orders SELECT generate_series({first}, {first + 199}), 1.5")
             wanted.extend((operation, {"id": i, "price": "1.50"}) for i in range(first, first + 200))
 
         def changes():
             events = (json.loads(line or "null") for line in consume(brokers, "shop.public.orders"))
             return [(event["op"], event["after"]) if event else "tombstone" for event in events]
 
-        postgres.execute(port, "CREATE TABLE orders (id int PRIMARY KEY, price numeric(10, 2))")
+        database.sql("CREATE TABLE orders (id int PRIMARY KEY, price numeric(10, 2))")
         insert(0, "r")
         with connect_worker(brokers, url, plugins) as expect:
             expect(lambda: put_connector(url, "shop", connector), "accepted", "the connector")
@@ -248,7 +248,7 @@ def debezium_captures_each_change_once_across_crashes():
             expect(changes, wanted, "streamed inserts")
             insert(400)  # in flight when the worker is killed
         brokers.member(brokers.leaders("shop.public.orders")[0]).kill()
-        postgres.execute(port, "UPDATE orders SET price = 2.25 WHERE id = 7; DELETE FROM orders WHERE id = 8")
+        database.sql("UPDATE orders SET price = 2.25 WHERE id = 7; DELETE FROM orders WHERE id = 8")
         wanted += [("u", {"id": 7, "price": "2.25"}), ("d", None), "tombstone"]
         with connect_worker(brokers, url, plugins) as expect:
             expect(changes, wanted, "every change, once and in order")
