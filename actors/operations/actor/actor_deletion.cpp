@@ -6,32 +6,10 @@
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/permission_check.hpp"
-#include "runtime/metadata/configs/share_config.hpp"
-
-#include <ranges>
 
 namespace troupe::operations {
 
 namespace {
-
-/// Among the groups whose configs the user may describe.
-result<void> check_no_queue_letters(admin_client& admin, const std::vector<std::string>& topics) {
-  if (topics.empty())
-    return {};
-  auto groups = admin.list_groups();
-  if (!groups)
-    return fail(std::move(groups));
-  for (const auto& group : *groups | std::views::filter(&admin_client::group_listing::is_share)) {
-    auto configs = admin.describe_configs({admin_client::resource_type::group, group.name});
-    if (!configs && admin_requests::is_unavailable(configs.error()))
-      return fail(std::move(configs));
-    for (const auto& one : configs.value_or(std::vector<admin_client::config_entry>{}))
-      if (one.name == metadata::dead_letter_topic_config && std::ranges::count(topics, one.value.value_or("")) > 0)
-        return fail(errc::in_use, "share group '" + group.name + "' keeps its dead letters in topic '" + *one.value
-                                      + "': change or delete that group first, or keep the state");
-  }
-  return {};
-}
 
 result<void> dismiss_failed_jobs(admin_client& admin, const std::string& group) {
   auto passed = replay_queue_letters(admin, group, {.only_checks = true, .count = 1});
@@ -52,7 +30,7 @@ result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan
       if (metadata::names_topic(other, topic))
         return fail(errc::in_use, "actor '" + name + "' uses topic '" + topic
                                       + "': change or delete that actor first, or keep the state");
-  return check_no_queue_letters(admin, plan.topics);
+  return {};
 }
 
 } // namespace

@@ -6,6 +6,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_state.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 
 namespace troupe::metadata {
 
@@ -24,6 +25,8 @@ std::string dead_letter_refusal(const metadata_image& image, const std::string& 
   const auto* target = image.find_topic(name);
   if (target && target->is_mirror())
     return read_only_error(name, target->mirror->link).detail;
+  if (target && is_owned(*target))
+    return "it belongs to an actor, and would be deleted with that actor's state";
   if (!has_kafka_dead_letters(image.features()))
     return target ? "" : "it does not exist";
   if (!target && !to_flag(broker_override(dead_letter_creation_config, dynamic, node).value_or("false")))

@@ -118,6 +118,13 @@ def refused_letters_wait_for_the_remedy(broker: node.Broker) -> None:
         check_letter(broker, topic, f"to-{topic}", whole=topic == "dlq.keyed")
 
 
+@cases.case
+def an_actors_topic_takes_no_letters(broker: node.Broker) -> None:
+    needs_troupe()
+    topic = broker.create_topic("counter-failed", configs={"actor.owner": "counter/failed"})
+    check_refused(broker, fail(job(broker, "to-an-actor", topic)), topic, "it belongs to an actor")
+
+
 @cases.background
 def a_prefix_in_the_file_restricts_every_group(_: node.Broker) -> None:
     needs_troupe()
