@@ -9,7 +9,6 @@
 #include "config/node/data_directories.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/missing_listeners.hpp"
-#include "runtime/base/warning_subjects.hpp"
 #include "runtime/memory/producer_pool.hpp"
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/security/authorizer.hpp"
@@ -102,7 +101,7 @@ auto option_check_of(const node_parts& parts) {
     if (exposure && is_secured)
       post("directories", exposure->warning());
     if (const auto other = refuses_acls ? metadata::other_enforcing_broker(image, self) : std::nullopt)
-      post(authorizer_warning_subject,
+      post("authorizer",
            fmt::format("this broker has authorizer_enable = false and permits everything, while broker {} "
                        "enforces ACLs: remove the option, or set it to false on every broker",
                        other->value()));

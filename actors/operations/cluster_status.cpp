@@ -2,7 +2,6 @@
 
 #include "actors/operations/number_text.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/base/warning_subjects.hpp"
 #include "runtime/net/address.hpp"
 
 namespace troupe::operations {
@@ -43,11 +42,19 @@ void add_problems(problem_kind kind, const std::vector<std::string>& messages, s
     problems.push_back({kind, message});
 }
 
+void add_open_brokers(const std::vector<node_status>& nodes, std::vector<cluster_problem>& problems) {
+  const auto enforcing = std::ranges::find(nodes, std::optional{true}, &node_status::enforces_acls);
+  if (enforcing == nodes.end())
+    return;
+  for (const auto& node : nodes)
+    if (node.enforces_acls == std::optional{false})
+      problems.push_back({problem_kind::node, "node " + std::to_string(node.id) + " at " + address_of(node)
+                                                  + " permits everything, while node " + std::to_string(enforcing->id)
+                                                  + " enforces ACLs: set authorizer_enable = true on it"});
+}
+
 void add_admin_problems(const admin_status& admin, std::vector<cluster_problem>& problems) {
   add_problems(problem_kind::corruption, admin.corruption, problems);
-  for (const auto& warning : admin.warnings) // "node 2: SUBJECT: ..."
-    if (warning.find(std::string{": "} + authorizer_warning_subject + ": ") == warning.find(':'))
-      problems.push_back({problem_kind::node, warning});
   if (!(admin.is_live && admin.is_ready))
     problems.push_back({problem_kind::node, "the admin listener at " + admin.address + " reports that the node is not "
                                                 + (admin.is_live ? "ready" : "live")});
@@ -94,6 +101,7 @@ void count_topics(const std::vector<admin_client::topic_info>& topics, cluster_s
 std::vector<cluster_problem> list_problems(const cluster_status& status) {
   std::vector<cluster_problem> problems;
   add_sick_nodes(status, problems);
+  add_open_brokers(status.nodes, problems);
   if (status.controller < 0)
     problems.push_back(
         {problem_kind::quorum, "the cluster has no active controller: topics cannot be created or altered"});

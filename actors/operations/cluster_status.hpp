@@ -28,6 +28,7 @@ struct node_status {
   std::string disk_problem;
   std::string sickness_cause{}; ///< see admin_client::broker_info
   std::string sickness{};
+  std::optional<bool> enforces_acls{}; ///< nothing if it has not answered
 };
 
 /// What a node's admin listener says.

@@ -13,7 +13,9 @@
 #include "actors/operations/waiting_partitions.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_owner.hpp"
+#include "runtime/security/wire_conversion.hpp"
 #include "runtime/topology/actor_status.hpp"
+#include "runtime/wire/acls.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
 
 #include <algorithm>
@@ -25,6 +27,19 @@ namespace {
 /// A broker that does not respond has been waited for already.
 constexpr std::int64_t report_timeout_ms = 1000;
 
+/// A broker without an authorizer refuses to describe ACLs. The filter is narrow, so that the response is small.
+std::optional<bool> read_acl_enforcement(admin_client& client, std::int32_t broker) {
+  const security::acl_filter filter{.resource = security::acl_resource::cluster};
+  const wire::describe_acls_request request{security::acl_to_wire<wire::acl_filter_fields>(filter)};
+  const auto response = client.call_broker<wire::describe_acls_response>(broker, request);
+  if (!response)
+    return std::nullopt;
+  const auto served = kafka_result(response->error_code);
+  if (served || served.error() == errc::permission_denied)
+    return true;
+  return served.error() == errc::security_disabled ? std::optional{false} : std::nullopt;
+}
+
 node_status describe_node(admin_client& client, const broker_row& broker, const status_options& options) {
   node_status node{broker.id, broker.host, broker.port,           broker.is_fenced,
                    {},        {},          broker.sickness_cause, broker.sickness};
@@ -35,6 +50,8 @@ node_status describe_node(admin_client& client, const broker_row& broker, const 
   if (!options.with_replicas)
     request.topics.emplace();
   auto response = client.call_broker<wire::describe_log_dirs_response>(node.id, request);
+  if (response)
+    node.enforces_acls = read_acl_enforcement(client, node.id);
   if (auto served = response.and_then([](const auto& given) { return kafka_result(given.error_code); }); !served) {
     if (served.error() != errc::unsupported_version && served.error() != errc::permission_denied)
       node.disk_problem = served.error().detail;

@@ -46,7 +46,8 @@ def a_broker_without_the_option_follows_the_others():
         restart(nodes, second, ["authorizer_enable = false"])
         check_equal(error_of(second, "salaries"), 0, "with an explicit false")
         expect(lambda: "authorizer_enable = false and permits everything" in status(first), True, "the warning")
-        first.run("status", "--admin", first.admin, code=1)
+        unaided = first.run("status", code=1)  # without an admin listener's warnings
+        check_contains(unaided.text, "permits everything, while node", "set authorizer_enable = true")
         restart(nodes, first, [])
         check_equal(error_of(first, "salaries"), DENIED, "after its file has lost the option")
         restart(nodes, first, ["authorizer_enable = false"])
