@@ -179,8 +179,18 @@ int report_queue(const streams& to, const record_printer& printer, const result<
   return EX_TEMPFAIL;
 }
 
+/// A declared group has configs before it has its first member.
+bool is_configured_group(const admin_client& client, const std::string& group) {
+  admin_client impatient{client.access(), {.timeout_ms = hint_timeout_ms, .bootstrap_wait_ms = 0}};
+  const auto configs = impatient.describe_configs({admin_client::resource_type::group, group});
+  const auto is_own = [](const auto& one) { return one.source == admin_client::config_source::group; };
+  return configs && std::ranges::any_of(*configs, is_own);
+}
+
 void report_start(const streams& to, const admin_client& client, const consume_arguments& arguments,
                   const read_options& options) {
+  if (arguments.is_queue && arguments.consuming.group && is_configured_group(client, *arguments.consuming.group))
+    return;
   const auto starts_at_end = arguments.is_queue && !arguments.from && arguments.job_command.empty();
   if (const auto& group = arguments.consuming.group)
     report_new_group(to, client, *group,
