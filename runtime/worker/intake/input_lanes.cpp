@@ -92,7 +92,8 @@ void input_lane::add_time(std::optional<event_instant> given, std::optional<wall
   at->time = at->origin.lane == unordered_lane ? before_all_records : time;
   if (at->time < event_epoch || at->is_ask)
     return;
-  at->is_ahead = now && time > as_event_time(*now) + clock_tolerance_ms;
+  at->is_fast = now && time > as_event_time(*now) + clock_tolerance_ms;
+  at->is_ahead = at->is_fast;
   if (!at->is_ahead) {
     const auto first = at - static_cast<std::ptrdiff_t>(earlier);
     for (auto one = at; one != first && ((--one)->is_ahead || one->is_ask);) {

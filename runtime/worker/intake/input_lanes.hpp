@@ -50,7 +50,8 @@ public:
     bool is_awaited = false;     ///< by a caller
     bool is_adjacent = false;    ///< to the previous item, in one batch
     bool is_interleaved = false; ///< its input has the outputs of several instances or calls, in any order
-    bool is_ahead = false;       ///< of the clock, and no punctual record has followed it yet
+    bool is_fast = false;        ///< its own time is well ahead of the clock
+    bool is_ahead = false;       ///< it is fast, and no punctual record of its lane has followed it yet
   };
 
   input_lane(std::int64_t lane_id, offset first) : id(lane_id), read(first) {}

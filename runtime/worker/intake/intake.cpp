@@ -20,10 +20,8 @@ event_instant time_against(const input_lane::item& one, const input_lane::item& 
 }
 
 bool goes_before(const input_lane::item& a, const input_lane::item& b) {
-  if (a.origin.input == b.origin.input && a.origin.partition == b.origin.partition)
-    return a.origin.offset < b.origin.offset;
-  return std::tuple{time_against(a, b), a.origin.input, a.origin.partition}
-         < std::tuple{time_against(b, a), b.origin.input, b.origin.partition};
+  return std::tuple{time_against(a, b), a.origin.input, a.origin.partition, a.origin.offset}
+         < std::tuple{time_against(b, a), b.origin.input, b.origin.partition, b.origin.offset};
 }
 
 } // namespace
@@ -84,7 +82,7 @@ std::optional<input_slice> intake::take(steady_instant now) {
   awaited_.reset();
   untimed_.reset();
   auto next = compare(nullptr);
-  if (next.second != nullptr && partitions_.front().settings().has_time_of)
+  if ((next.second != nullptr || next.is_single) && partitions_.front().settings().has_time_of)
     for_each_head([this](lane_address at, const input_lane& lane) { untimed_ = lane.is_timed(0) ? untimed_ : at; });
   is_waiting_ = next.first && !untimed_;
   if (!is_waiting_ || being_timed_)
@@ -117,12 +115,16 @@ std::optional<input_slice> intake::take_ask(steady_instant now) {
   return slice;
 }
 
-intake::contest intake::compare(const barrier* within) const {
+bool intake::is_within(const barrier* within, lane_address lane) const {
+  return within == nullptr || head_of(lane).offset < within->ends[lane.partition].value();
+}
+
+intake::contest intake::compare_times(const barrier* within, const std::vector<const input_lane::item*>& held) const {
   contest found;
   const input_lane::item* first = nullptr;
   for_each_head([&](lane_address at, const input_lane& lane) {
     const auto& head = lane[0];
-    if (within != nullptr && head.offset >= within->ends[at.partition].value())
+    if (!is_within(within, at) || std::ranges::count(held, &head) > 0)
       return;
     if (first == nullptr || goes_before(head, *first))
       found = {at, std::exchange(first, &head)};
@@ -132,14 +134,41 @@ intake::contest intake::compare(const barrier* within) const {
   return found;
 }
 
+/// The records of one input partition can be in several lanes: an ask is not forwarded, and a rescale sends keys along
+/// different routes. They are ordered as if they were in one lane.
+intake::contest intake::compare(const barrier* within) const {
+  for (std::vector<const input_lane::item*> held;;) {
+    auto found = compare_times(within, held);
+    if (!found.first || (found.second == nullptr && held.empty()))
+      return found;
+    const auto& earliest = head_of(*found.first);
+    auto oldest = *found.first;
+    for_each_head([&](lane_address at, const input_lane& lane) {
+      const auto& origin = lane[0].origin;
+      if (&lane[0] == &earliest || origin.input != earliest.origin.input
+          || origin.partition != earliest.origin.partition || !is_within(within, at))
+        return;
+      found.is_single = true;
+      if (origin.offset < head_of(oldest).origin.offset)
+        oldest = at;
+    });
+    const auto& before = head_of(oldest);
+    if (&before == &earliest)
+      return found;
+    if (before.is_ask || before.is_fast) // it takes the place of the record behind it
+      return {oldest, &earliest, true};
+    held.push_back(&earliest);
+  }
+}
+
 /// A busy lane with older times always has a record that awaits its round, which must not starve the other lanes.
 const intake::barrier* intake::find_barrier(contest& next, steady_instant now) {
   for (const auto& one : barriers_)
-    if (is_covered(one.round, *next.first, lane_at(*next.first)[0]))
+    if (is_covered(one.round, *next.first, head_of(*next.first)))
       return &one;
   for (const auto& one : barriers_)
     if (const auto earlier = compare(&one); earlier.first) {
-      const auto& head = lane_at(*earlier.first)[0];
+      const auto& head = head_of(*earlier.first);
       if (is_covered(one.round, *earlier.first, head) && (head.is_awaited || now - one.added >= overtaking_max_ms)) {
         next = earlier;
         return &one;
@@ -186,7 +215,7 @@ input_slice intake::cut(const contest& next, const barrier* within) {
   auto& lane = lane_at(*next.first);
   const auto* end = within != nullptr ? &within->round.covers[next.first->partition] : nullptr;
   std::size_t count = 1;
-  for (; count < lane.size(); ++count)
+  for (; count < lane.size() && !next.is_single; ++count)
     if (const auto& item = lane[count];
         !item.is_adjacent || (end != nullptr && *end <= offset{item.offset})
         || (next.second != nullptr && !(lane.is_timed(count) && goes_before(item, *next.second))))

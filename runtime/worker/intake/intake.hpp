@@ -107,19 +107,22 @@ private:
     std::vector<offset> ends;
     steady_instant added;
   };
-  /// The lanes with the two earliest records.
   struct contest {
-    std::optional<lane_address> first;
-    const input_lane::item* second = nullptr;
+    std::optional<lane_address> first;        ///< the lane that goes next
+    const input_lane::item* second = nullptr; ///< the next record of another lane
+    bool is_single = false;                   ///< only one record may go
   };
 
   input_lane& lane_at(lane_address lane) { return partitions_[lane.partition].lanes()[lane.lane]; }
+  const input_lane::item& head_of(lane_address lane) const { return partitions_[lane.partition].lanes()[lane.lane][0]; }
   /// Calls visit(lane_address, const input_lane&) for each lane that has records to handle.
   template <class Visit>
   void for_each_head(const Visit& visit) const;
   bool awaits_peers(lane_address lane) const;
   bool needs_round(lane_address lane) const { return needs_rounds_ || awaits_peers(lane); }
   bool is_covered(const intake_round& round, lane_address lane, const input_lane::item& item) const;
+  bool is_within(const barrier* within, lane_address lane) const;
+  contest compare_times(const barrier* within, const std::vector<const input_lane::item*>& held) const;
   contest compare(const barrier* within) const;
   const barrier* find_barrier(contest& next, steady_instant now);
   std::optional<input_slice> take_ask(steady_instant now);

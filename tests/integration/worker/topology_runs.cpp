@@ -64,20 +64,26 @@ void check_live_and_as_backlog(const std::string& title, const Scenario& drawn, 
   }
 }
 
+void check_topology(std::uint64_t seed) {
+  random_source random{seed};
+  const scenario drawn{seed, random};
+  const auto title = "seed " + encoded(seed) + " (" + drawn.to_string() + ")";
+  if (drawn.actors.size() == 1 && drawn.entries.size() == 1 && drawn.last != "caller" && !drawn.is_current)
+    check_run(title + ", in a test_handler", [&] { return run_in_test_handler(drawn); });
+  check_live_and_as_backlog<topology_run>(title, drawn, random);
+}
+
 } // namespace
 
 CAF_TEST(the same records give the same results) {
   seed_watch watch;
   for (auto seed = first_seed(); seed <= seeds_wanted(14); ++seed) {
     watch.begins(seed);
-    random_source random{seed};
-    const scenario drawn{seed, random};
-    const auto title = "seed " + encoded(seed) + " (" + drawn.to_string() + ")";
-    if (drawn.actors.size() == 1 && drawn.entries.size() == 1 && drawn.last != "caller" && !drawn.is_current)
-      check_run(title + ", in a test_handler", [&] { return run_in_test_handler(drawn); });
-    check_live_and_as_backlog<topology_run>(title, drawn, random);
+    check_topology(seed);
   }
 }
+
+CAF_TEST(a record of a fast clock changes no order in the backlog of a rescale) { check_topology(3'713); }
 
 CAF_TEST(scripts give the same results live and as a backlog and in a trial) {
   seed_watch watch;

@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
+#include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/support/seeds.hpp"
@@ -194,6 +195,42 @@ CAF_TEST(records of a fast clock do not hold up their lane) {
   while (const auto slice = lanes.take(steady_instant{0}))
     handle(lanes, slice, times);
   CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 2, 600'002, 600'003, 4, 5}));
+}
+
+CAF_TEST(an ask or a fast clock in one lane holds up no record of its input partition in another) {
+  constexpr std::int64_t fast_ms = 600'000;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    random_source random{seed};
+    std::vector<client::new_record> log;
+    std::map<std::int64_t, std::int32_t> partition_of;
+    for (std::int64_t entered = 1; entered <= 12; ++entered) {
+      const auto is_punctual = !random.one_in(4);
+      const auto is_ask = !is_punctual && random.one_in(2);
+      const auto time_ms = entered + (is_punctual ? 0 : is_ask ? 100 : fast_ms);
+      const auto partition = partition_of[time_ms] = static_cast<std::int32_t>(random.below(2));
+      // As after a rescale, each input partition has a second lane.
+      const record_origin origin{
+          .lane = partition + (random.one_in(2) ? 2 : 0), .partition = partition, .offset = entered};
+      auto& record = log.emplace_back(record_at(time_ms));
+      record.headers.push_back({is_ask ? std::string{reply_to_header} : "other", bytes::copy_of("replies")});
+      record.headers.push_back({"from", bytes::copy_of("in")});
+      record.headers.push_back({std::string{origin_header}, bytes::copy_of(encode_origin(origin))});
+    }
+    intake lanes{{.partitions = {{names[1], 0, true, lane_of_foreign_keys(homes)}}, .merges = false}};
+    lanes.set_clock(wall_instant{100});
+    lanes.add(batch_of(1, 0, log));
+    lanes.add_end(names[1], offset{12});
+    std::vector<std::int64_t> times;
+    while (const auto slice = lanes.take(steady_instant{0}))
+      handle(lanes, slice, times);
+    CAF_REQUIRE_EQUAL(times.size(), 12U);
+    std::array<std::vector<std::int64_t>, 2> entered;
+    for (const auto time_ms : times)
+      entered.at(static_cast<std::size_t>(partition_of[time_ms])).push_back(time_ms % 100);
+    CAF_CHECK(std::ranges::is_sorted(entered[0]) && std::ranges::is_sorted(entered[1]));
+    std::erase_if(times, [](std::int64_t time_ms) { return time_ms > 100; });
+    CAF_CHECK(std::ranges::is_sorted(times));
+  }
 }
 
 CAF_TEST(a busy input with older times does not starve another) {
