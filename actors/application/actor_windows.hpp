@@ -7,7 +7,7 @@ namespace troupe::application_support {
 
 /// Restarts the actor with the request in its committed offsets. Once everything that has entered is handled, each
 /// instance moves its watermark past its windows that end by `until_ms`. Later records for them are late.
-/// A paused actor does that when it is resumed.
+/// Without `until_ms`, windows that begin after the clock stay open. A paused actor acts when it is resumed.
 result<void> close_windows(admin_client& admin, const std::string& name, std::int64_t until_ms = INT64_MAX);
 
 /// Whether an instance has yet to commit the results of that request.

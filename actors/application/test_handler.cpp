@@ -154,7 +154,8 @@ public:
   }
 
   void close_windows() {
-    state_.event_time().request_closing(worker::end_of_event_time);
+    // No record follows, so the request names a time, which also closes the windows that are ahead of the clock.
+    state_.event_time().request_closing(worker::end_of_event_time - 1);
     end_round({.settled = wall_now(state_)});
     fire(false);
     flush();

@@ -11,6 +11,8 @@
 #include "cli/topic/discard_prompt.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 
+#include <troupe/cluster_access.hpp>
+
 namespace troupe::command {
 
 namespace {
@@ -50,6 +52,22 @@ result<void> close_windows_and_wait(admin_client& admin, const std::string& name
                   + name + "`");
 }
 
+/// Whether the next window to close, at any instance, has a start of which `is_wanted` holds.
+bool has_window(admin_client& admin, const std::string& name, const std::function<bool(std::int64_t)>& is_wanted) {
+  return std::ranges::any_of(fetch_group_commits(admin, name, false).value_or(client::offset_map{}),
+                             [&](const auto& commit) {
+                               const auto window = worker::parse_input_mark(commit.second.metadata).time.next_window;
+                               return window && is_wanted(window->start.value());
+                             });
+}
+
+void note_future_windows(const streams& to, admin_client& admin, const std::string& name) {
+  auto is_ahead = [&](std::int64_t start_ms) { return start_ms > admin.access().clock->wall().value(); };
+  if (has_window(admin, name, is_ahead))
+    to.err << "actor " << name << " has windows that begin after the present time, which stay open; --until closes "
+           << "them too, and all records before that time are then late\n";
+}
+
 int close_actor_windows(const close_windows_arguments& arguments, const streams& to, admin_client& admin) {
   for (const auto& name : arguments.names)
     if (auto possible = check_can_close_windows(admin, name); !possible)
@@ -57,15 +75,12 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
   const auto actors = admin_requests::list_actors(admin);
   if (!actors)
     return report(to, actors.error());
-  auto is_open = [&](const auto& commit) {
-    const auto window = worker::parse_input_mark(commit.second.metadata).time.next_window;
-    return window && window->start < worker::event_instant{arguments.until_ms};
-  };
+  auto is_open = [&](std::int64_t start_ms) { return start_ms < arguments.until_ms; };
   std::vector<std::string> stages;
   for (const auto& name : application_support::with_upstream(*actors, arguments.names))
     if (std::ranges::count(arguments.names, name) > 0)
       stages.push_back(name);
-    else if (std::ranges::any_of(fetch_group_commits(admin, name, false).value_or(client::offset_map{}), is_open))
+    else if (has_window(admin, name, is_open))
       to.err << "warning: the earlier stage " << name
              << " has open windows, whose results may be late unless you close them too\n";
   auto discards = [] {
@@ -83,6 +98,8 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
       to.out << to_line(json{{"name", name}, {"changed", !arguments.is_dry_run}});
     else
       to.out << "actor " << name << (arguments.is_dry_run ? ": would close" : ": closed") << " its windows\n";
+    if (!arguments.is_dry_run && arguments.until_ms == INT64_MAX)
+      note_future_windows(to, admin, name);
   }
   return exit_done;
 }
@@ -104,7 +121,9 @@ void add_close_windows_command(CLI::App& actor, invocation& chosen) {
       throw CLI::ValidationError("--until", "'" + text + "' is not a time such as @2026-01-31T12:00:00Z or @-1h");
     arguments.until_ms = until->number;
   };
-  added->add_option_function<std::string>("--until", set_until, "Only the windows that end by this time")
+  added
+      ->add_option_function<std::string>("--until", set_until,
+                                         "The windows that end by this time; by default those that have begun")
       ->type_name("@TIME");
   add_duration(*added.app, "--give-up", arguments.give_up_ms, "Stop waiting for an actor after this time");
   add_dry_run_flag(*added.app, arguments.is_dry_run);

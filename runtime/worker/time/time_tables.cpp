@@ -269,7 +269,7 @@ std::optional<open_window> time_tables::next_window() {
   return next;
 }
 
-std::optional<event_instant> time_tables::closing_watermark(event_instant end) {
+std::optional<event_instant> time_tables::closing_watermark(event_instant start, event_instant end) {
   refresh();
   std::optional<event_instant> latest;
   for (auto* table : event_tables_) {
@@ -277,7 +277,8 @@ std::optional<event_instant> time_tables::closing_watermark(event_instant end) {
       continue;
     for (auto row = table->first_from(key_order::bytes, {}); row;
          row = table->first_after(key_order::bytes, std::string{row->key}))
-      if (event_instant{parse_window(*row).end_ms} <= end)
+      if (const auto window = parse_window(*row);
+          event_instant{window.start_ms} <= start && event_instant{window.end_ms} <= end)
         latest = std::max(latest, std::optional{event_instant{bounded_time(row->value)}});
   }
   return latest;

@@ -77,8 +77,8 @@ public:
   bool has_due_event();
   /// The window that closes next.
   std::optional<open_window> next_window();
-  /// The watermark that closes all windows that end by `end`. Empty if there is none.
-  std::optional<event_instant> closing_watermark(event_instant end);
+  /// The watermark that closes all windows that start by `start` and end by `end`. Empty if there is none.
+  std::optional<event_instant> closing_watermark(event_instant start, event_instant end);
 
   // --- what is due by the wall clock ---
 

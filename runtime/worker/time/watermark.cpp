@@ -139,7 +139,7 @@ round_request watermark::update(const progress_times& reached, const watermark_s
     has_judged_leap_ = true;
   // Only after a round do all the windows exist that the request is meant for.
   if (close_request_ && !closing_target_ && reached.settled)
-    closing_target_ = tables_.closing_watermark(*close_request_).value_or(event_epoch);
+    closing_target_ = tables_.closing_watermark(last_start_to_close(), *close_request_).value_or(event_epoch);
 
   round_ = {.began = reached.settled};
   if (reached.settled && reached.latest) // the round has not seen the records that have entered since it began
@@ -167,6 +167,14 @@ round_request watermark::update(const progress_times& reached, const watermark_s
   if (is_held)
     request.open_actor = open->second;
   return request;
+}
+
+/// Closing the window of a fast clock would make all punctual records late until then, so only a request that names a
+/// time does that. The results of an earlier actor's windows are ahead of the clock because those were closed too.
+event_instant watermark::last_start_to_close() const {
+  if (close_request_ != end_of_event_time || surroundings_.upstream.has_stamping)
+    return end_of_event_time;
+  return as_event_time(surroundings_.now);
 }
 
 /// Null if there is none. An upstream window that the watermark has already passed holds nothing.

@@ -125,7 +125,8 @@ public:
 
   /// Takes the last commit. Without this call there are no rounds, and each time counts at once.
   void load(const time_mark& committed);
-  /// Closes the windows that end by then, once a round has ended.
+  /// Closes the windows that end by then, once a round has ended. With end_of_event_time, it closes those that have
+  /// begun by the clock.
   void request_closing(event_instant end);
   /// The caller waits until `settled` has passed `now`, so this also requests a round.
   watermark_report report_and_settle(wall_instant now);
@@ -154,6 +155,7 @@ private:
   event_instant target();
   void move_forward(event_instant current, event_instant time);
 
+  event_instant last_start_to_close() const;
   const open_times::value_type* first_open_time(const open_times& open);
   bool limit_idleness(const progress_times& reached, std::optional<event_instant> open_window);
   bool has_new_time();

@@ -436,7 +436,9 @@ private:
     for (const auto& actor : actors_)
       if (actor.type == "aggregate" || &actor == &actors_.back()) {
         cluster_.note("close the windows of " + actor.name);
-        must(application_support::close_windows(cluster_.admin, actor.name));
+        // The windows of fast clocks close only with a time.
+        must(application_support::close_windows(cluster_.admin, actor.name,
+                                                drawn_.is_current ? cluster_.wall_ms() + 3'600'000 : INT64_MAX));
         cluster_.await_actors(actors_);
       }
     return check(std::nullopt);
