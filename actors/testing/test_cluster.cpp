@@ -131,8 +131,8 @@ public:
 
   std::optional<handler_traits> traits_of(const actor_definition& actor) const {
     const auto type = types->types().find(actor.type);
-    if (type == types->types().end())
-      return builtin_traits(actor);
+    if (type == types->types().end() || type->second.traits().runs_script)
+      return inspect_builtin_actor(actor);
     return type->second.traits_for(actor.options);
   }
 

@@ -69,7 +69,8 @@ const std::map<std::string_view, std::string_view> declared_actor_defaults{
     {"on.gap", "stop"},
     {"late.records", "keep"},
     {"timestamps", "input for an aggregate whose windows a later one adds up by timestamp; otherwise now"},
-    {"wait.for.upstream", "true if it has state or tables, and another actor writes a table or one of several inputs"},
+    {"wait.for.upstream",
+     "true if another actor writes its table, or an input of an actor with timers or with state and several inputs"},
     {"guarantee", "exactly-once; at-least-once for a queue, a file_sink, and http without outputs"},
 };
 

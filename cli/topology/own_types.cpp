@@ -94,7 +94,7 @@ config::mistakes resolve_own_types(const config::topology& file, const topology:
 
 std::optional<handler_traits> declared_traits(const config::topology& file, const metadata::actor_definition& actor) {
   if (file.builtin_actors.contains(actor.name) && !has_own_type(actor))
-    return builtin_traits(actor);
+    return inspect_builtin_actor(actor);
   return traits_in_program(actor);
 }
 
@@ -107,14 +107,11 @@ void resolve_traits(const config::topology& file, topology::cluster_state& actua
         actual.actors.find(actual.actors.contains(entry.renamed_from) ? entry.renamed_from : actor.name);
     if (is_builtin && stored != actual.actors.end())
       continue_builtin_actor(actor, stored->second);
-    // Scripts are loaded only where that can show a difference.
-    const auto is_changed = stored != actual.actors.end() && stored->second.options != actor.options;
-    auto* const traits_of_builtin = is_changed ? inspect_builtin_actor : builtin_traits;
-    if (const auto traits = is_builtin ? traits_of_builtin(actor) : own_traits(actor, actual))
+    if (const auto traits = is_builtin ? inspect_builtin_actor(actor) : own_traits(actor, actual))
       desired.traits[actor.name] = *traits;
     if (stored == actual.actors.end())
       continue;
-    const auto builtin = traits_of_builtin(stored->second);
+    const auto builtin = inspect_builtin_actor(stored->second);
     if (const auto traits = builtin ? builtin : own_traits(stored->second, actual))
       actual.traits[stored->first] = *traits;
   }

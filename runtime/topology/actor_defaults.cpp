@@ -32,7 +32,8 @@ void default_on_gap(metadata::actor_definition& actor, const defaults_context& c
 void default_upstream_wait(metadata::actor_definition& actor, const defaults_context& context) {
   const auto traits = context.traits.value_or(handler_traits{});
   const auto depends_on_order = (!traits.is_stateless || !actor.tables.empty()) && !traits.closes_in_rounds;
-  if (context.actors != nullptr && !actor.is_queue() && depends_on_order && may_be_overtaken(actor, *context.actors))
+  if (context.actors != nullptr && !actor.is_queue() && depends_on_order
+      && may_be_overtaken(actor, traits, *context.actors))
     actor.wait_for_upstream.default_to(true);
 }
 

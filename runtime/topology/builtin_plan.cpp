@@ -31,10 +31,11 @@ std::optional<handler_traits> find_traits(const actor_traits& known, const std::
 
 bool is_script_text(std::string_view key) { return key == "options.script" || key.starts_with("options.modules."); }
 
-bool may_be_overtaken(const metadata::actor_definition& actor,
+bool may_be_overtaken(const metadata::actor_definition& actor, const handler_traits& traits,
                       const std::map<std::string, metadata::actor_definition>& actors) {
   auto awaited = actor.tables;
-  if (actor.inputs.size() > 1)
+  const auto has_timeouts = traits.takes_timers && !traits.delays_records;
+  if (actor.inputs.size() > 1 || has_timeouts)
     awaited.insert(awaited.end(), actor.inputs.begin(), actor.inputs.end());
   if (awaited.empty() || actor.inputs.empty())
     return false;

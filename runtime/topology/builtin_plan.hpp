@@ -14,9 +14,9 @@ std::optional<handler_traits> find_traits(const actor_traits& known, const std::
 /// Whether the key of a definition is that of a script, or of one of its modules.
 bool is_script_text(std::string_view key);
 
-/// Whether another actor writes one of its tables, or one of its several inputs. Queues, and actors that its own
-/// outputs reach, do not count, because it cannot wait for them.
-bool may_be_overtaken(const metadata::actor_definition& actor,
+/// Whether another actor writes one of its tables, or an input whose records a second input or a timeout could
+/// overtake. Queues, and actors that its own outputs reach, do not count, because it cannot wait for them.
+bool may_be_overtaken(const metadata::actor_definition& actor, const handler_traits& traits,
                       const std::map<std::string, metadata::actor_definition>& actors);
 /// Whether the outputs of this `aggregate` can reach another one that chooses its windows by their timestamps.
 bool is_rolled_up(const metadata::actor_definition& actor,

@@ -55,9 +55,9 @@ std::shared_ptr<intake> make_intake(const instance_settings& instance) {
   const auto has_several_topics = topics.size() > (actor.replay_topic.empty() ? 1U : 2U);
   settings.merges = !actor.has_lanes() && (inputs > 1 || actor.repartitions());
   settings.awaits_upstream = actor.definition.wait_for_upstream;
-  settings.needs_rounds = instance.image
-                          && (settings.awaits_upstream || !instance.tables.empty()
-                              || (actor.has_changelog() && inputs > 1 && !actor.repartitions()));
+  // A single partition has its order already, so only its timers wait for the earlier actors.
+  const auto needs_order = settings.awaits_upstream || (actor.has_changelog() && !actor.repartitions());
+  settings.needs_rounds = instance.image && (!instance.tables.empty() || (inputs > 1 && needs_order));
   settings.max_wait_ms = actor.definition.wait_limit_ms();
   settings.peers = peer_wait_of(instance, inputs);
   const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (has_several_topics && inputs > 1);

@@ -302,7 +302,7 @@ CAF_TEST(a stream is exactly once unless its results are outside the cluster) {
   CAF_CHECK(!is_exact(*metadata::parse_actor("a", {{"type", "any"}, {"guarantee", "at-least-once"}}), std::nullopt));
 }
 
-CAF_TEST(an actor with state waits for the actors that write one of its several inputs) {
+CAF_TEST(an actor with timers or with state and several inputs waits for the actors that write those) {
   std::map<std::string, metadata::actor_definition> all{{"parser", {"parser", "any", {"raw"}, {"t", "u"}}},
                                                         {"partner", {"partner", "any", {"out"}, {"back"}}}};
   auto waits = [&](std::vector<std::string> inputs, handler_traits traits = {}, std::vector<std::string> tables = {}) {
@@ -313,6 +313,9 @@ CAF_TEST(an actor with state waits for the actors that write one of its several 
   CAF_CHECK(waits({"t", "direct"}) && waits({"t", "u"}) && waits({"direct"}, {.is_stateless = true}, {"t"}));
   CAF_CHECK(!waits({"t"}) && !waits({"raw", "direct"}) && !waits({"direct", "back"}));
   CAF_CHECK(!waits({"t", "direct"}, {.is_stateless = true}) && !waits({"t", "direct"}, {.closes_in_rounds = true}));
+  CAF_CHECK(waits({"t"}, {.takes_timers = true}));
+  CAF_CHECK(!waits({"direct"}, {.takes_timers = true}) && !waits({"back"}, {.takes_timers = true}));
+  CAF_CHECK(!waits({"t"}, {.takes_timers = true, .delays_records = true}));
 }
 
 CAF_TEST(late records are kept by default once the cluster can store that) {
