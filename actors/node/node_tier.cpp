@@ -57,6 +57,8 @@ result<void> open_tier(node_parts& parts) {
   const auto defaults = parts.defaults.resolve({});
   chosen.retention_ms = defaults.retention_ms;
   chosen.retention_bytes = defaults.retention_bytes;
+  chosen.cleanup_compact = defaults.cleanup_compact;
+  chosen.cleanup_delete = defaults.cleanup_delete;
   ports.tier = std::make_shared<tier_resources>(std::move(*store), chosen, upload_bytes);
   return {};
 }

@@ -57,8 +57,8 @@ std::string discarded_by(const std::string& name, const std::string& after, cons
   for (std::string_view prefix : {"log.", "cleaner."}) // a broker's default for its topics
     if (key.starts_with(prefix))
       key.remove_prefix(prefix.size());
-  const auto loss = topology::discards_of(
-      topology::config_transition{key, before, after, entry_named(configs, "cleanup.policy").value.value_or("")});
+  const auto is_tiered = metadata::to_flag(entry_named(configs, "remote.storage.enable").value.value_or(""));
+  const auto loss = topology::discards_of(topology::config_transition{key, before, after, is_tiered});
   return loss ? describe_loss(*loss, metadata::to_int64(after).value_or(0)) : std::string{};
 }
 

@@ -28,8 +28,11 @@ node_id coordinator_of_link(const metadata_image& image, std::string_view link) 
 }
 
 bool can_truncate(const topic& t, const topic_options& options) {
+  auto has_committed_offsets = [](const partition& p) {
+    return p.tier->is_tiered() || (p.tier->kind == tier_kind::none && p.tier->end > offset{0});
+  };
   return !options.cleanup_compact && !options.remote_storage
-         && std::ranges::none_of(t.partitions, [](const partition& p) { return bool{p.tier}; });
+         && std::ranges::none_of(t.partitions, has_committed_offsets);
 }
 
 bool inherits_offsets(const topic& t) {

@@ -14,7 +14,7 @@ std::vector<topic_ptr> topics_of_link(const metadata_image& image, std::string_v
 node_id coordinator_of_link(const metadata_image& image, std::string_view link);
 
 /// Whether records can be discarded from the topic's end. Not if they may have superseded older ones by compaction, or
-/// may be in the object store: such a topic is copied again.
+/// may be only in the object store: such a topic is copied again. A backup is written again after the truncation.
 bool can_truncate(const topic& t, const topic_options& options);
 
 /// Whether a repair or failback has created the topic in place of one with the same offsets.

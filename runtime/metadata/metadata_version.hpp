@@ -38,6 +38,7 @@ enum class metadata_level : std::int16_t {
   cycle_turns = 16,          ///< actors commit how early the records are that they send round a cycle
   late_letters = 16,         ///< actors have late.records
   unknown_zones = 16,        ///< an aggregate has options.unknown_zones
+  backups_of_every_topic = 16, ///< topics that are neither tiered nor compacted have a backup too
   latest = 16,
 };
 

@@ -15,7 +15,7 @@ namespace troupe::metadata {
 enum class tier_kind : std::uint8_t {
   none,
   tiered, ///< the store is part of the log: replicas may remove their records below `end`
-  backup, ///< the store has a copy of a compacted log
+  backup, ///< the store has a copy of the log, which serves no reads
 };
 
 /// From `first_sequence` on, a partition's commits were made under this token.

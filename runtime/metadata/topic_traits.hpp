@@ -13,7 +13,7 @@ struct topic_traits {
   bool is_backed_up_first = false;
   /// Its records give out ids. Only its own config allows an unclean election, which then leaves an epoch gap.
   bool gives_out_ids = false;
-  bool is_backed_up = true;  ///< if it is compacted and the cluster has an object store
+  bool is_backed_up = true;  ///< if the cluster has an object store
   bool is_restorable = true; ///< `troupe restore` creates it
   bool is_mirrored = true;   ///< a cluster link may copy it
   bool is_prunable = true;   ///< `troupe apply --prune` may delete it

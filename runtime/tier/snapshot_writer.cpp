@@ -24,6 +24,12 @@ std::vector<topic_id> topics_of(const metadata::metadata_image& image) {
   return ids;
 }
 
+std::string cleanup_policy_text(const tier_options& options) {
+  if (options.cleanup_compact)
+    return options.cleanup_delete ? "compact,delete" : "compact";
+  return options.cleanup_delete ? "delete" : "";
+}
+
 /// The image without what a restore does not need.
 bytes encode_backup_image(const metadata::metadata_image& image, const tier_options& options) {
   auto records = metadata::records_of(image);
@@ -35,6 +41,8 @@ bytes encode_backup_image(const metadata::metadata_image& image, const tier_opti
   for (auto [key, value] :
        {std::pair{"log.retention.ms", options.retention_ms}, std::pair{"log.retention.bytes", options.retention_bytes}})
     records.emplace_back(metadata::broker_config_record{node_file_defaults, key, std::to_string(value)});
+  records.emplace_back(
+      metadata::broker_config_record{node_file_defaults, "log.cleanup.policy", cleanup_policy_text(options)});
   return metadata::encode_snapshot(
       *metadata::apply(metadata::metadata_image::empty(), records, image.version())->image);
 }

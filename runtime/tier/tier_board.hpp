@@ -150,11 +150,20 @@ public:
     return copy_permit_.use_count() > permits_max ? nullptr : copy_permit_;
   }
 
+  /// Gives out times from `now_ms` on, at least `pause_ms` apart, to the searches of backups that have not changed.
+  std::int64_t take_idle_search_ms(std::int64_t now_ms, std::int64_t pause_ms) {
+    const std::lock_guard lock{mutex_};
+    const auto turn_ms = std::max(now_ms, next_idle_search_ms_);
+    next_idle_search_ms_ = turn_ms + pause_ms;
+    return turn_ms;
+  }
+
 private:
   mutable std::mutex mutex_;
   std::map<topic_partition, partition_report> partitions_;
   std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
+  std::int64_t next_idle_search_ms_ = 0;
   std::set<topic_partition> originals_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::shared_ptr<const std::vector<std::string>> abandoned_writers_;

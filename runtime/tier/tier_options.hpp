@@ -18,6 +18,8 @@ struct tier_options {
   /// The node's defaults for topics, which its snapshots record.
   std::int64_t retention_ms = -1;
   std::int64_t retention_bytes = -1;
+  bool cleanup_compact = false;
+  bool cleanup_delete = true;
 
   std::size_t block_bytes() const { return std::min(object_bytes / 16, 4 * limits::mib); }
   /// How long an object outlives its last reference, for readers that still follow an older manifest.

@@ -76,7 +76,7 @@ std::optional<record_loss> discards_of(const config_transition& change) {
   const auto is_on = metadata::to_flag(change.to);
   if (change.key == "remote.storage.enable" && was_on && !is_on)
     return record_loss::tiered_records;
-  if (change.key == "remote.log.copy.disable" && !was_on && is_on && includes_policy(change.cleanup_policy, "compact"))
+  if (change.key == "remote.log.copy.disable" && !was_on && is_on && !change.is_tiered)
     return record_loss::backup;
   return std::nullopt;
 }

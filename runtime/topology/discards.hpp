@@ -14,7 +14,7 @@ struct config_transition {
   std::string_view key; ///< as a topic names it
   std::string from;
   std::string to;
-  std::string cleanup_policy{}; ///< of the topic before the change
+  bool is_tiered = false; ///< the topic, before the change
 };
 
 enum class record_loss : std::uint8_t {
@@ -25,7 +25,7 @@ enum class record_loss : std::uint8_t {
   beyond_retention,    ///< deletion is turned on
   overwritten_records, ///< compaction is turned on
   tiered_records,      ///< tiering is turned off
-  backup,              ///< the uploads of a compacted topic are turned off
+  backup,              ///< the uploads of a topic that is not tiered are turned off
 };
 
 /// Empty if the topic keeps every record that it would keep without the change.

@@ -160,12 +160,13 @@ private:
     if (scope_ != plan_scope::everything)
       std::erase_if(changes, [](auto& one) { return !one.second; });
     change what{change_action::update, "topic", name};
-    const auto policy = value_in(existing.overrides, "cleanup.policy", value_in(existing.defaults, "cleanup.policy"));
+    const auto is_tiered = metadata::to_flag(value_in(existing.overrides, "remote.storage.enable"));
     for (auto& [key, value] : changes) {
       auto by_default = value_in(existing.defaults, key);
       auto from = value_in(existing.overrides, key, by_default);
       what.details.push_back(transition(key, from, value.value_or(by_default + " (default)")));
-      what.discards_data |= discards_of(config_transition{key, from, value.value_or(by_default), policy}).has_value();
+      what.discards_data |=
+          discards_of(config_transition{key, from, value.value_or(by_default), is_tiered}).has_value();
     }
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_topic{std::move(changes)}});

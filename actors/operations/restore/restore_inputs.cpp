@@ -59,7 +59,7 @@ result<void> fall_back_to_originals(const backup_reader& reader, backup& source)
   for (const auto& [name, stored] : source.topics) {
     const auto& configs = stored.topic->configs;
     const auto origin = configs.find(std::string{restored_from_key});
-    if (origin == configs.end() || !is_meant_to_be_stored(configs)
+    if (origin == configs.end() || !is_meant_to_be_stored(*source.snapshot.image, configs)
         || metadata::is_set(configs, "remote.log.copy.disable") || !objects::is_valid_key(origin->second))
       continue;
     auto& original = originals.topics[name] = {stored.topic};

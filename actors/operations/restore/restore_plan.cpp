@@ -98,7 +98,8 @@ private:
   offset clamped(const topic_plan& topic, std::int32_t partition, offset at) {
     const auto& one = topic.partitions[static_cast<std::size_t>(partition)];
     // The source's heads may have gone since the topic was created; then only the cluster knows the range.
-    if (topic.action == topic_action::resume && !one.is_known && is_meant_to_be_stored(topic.configs))
+    if (topic.action == topic_action::resume && !one.is_known
+        && is_meant_to_be_stored(*source_.stored.snapshot.image, topic.configs))
       return at;
     if (at > one.state.end)
       lowered_.push_back(partition_label(topic.name, static_cast<std::size_t>(partition)) + " from "

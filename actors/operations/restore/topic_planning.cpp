@@ -22,6 +22,22 @@ tier_kind stored_kind(const stored_topic& topic) {
   return kind;
 }
 
+/// Empty if it came from a node's file, which releases before 0.10.0 did not record in their snapshots.
+std::string cleanup_policy_of(const metadata::metadata_image& image, const metadata::topic& topic) {
+  if (const auto own = topic.configs.find("cleanup.policy"); own != topic.configs.end())
+    return own->second;
+  for (const auto node : {metadata::every_broker, tier::node_file_defaults})
+    if (const auto& defaults = image.broker_configs(node); defaults.contains("log.cleanup.policy"))
+      return defaults.at("log.cleanup.policy");
+  return {};
+}
+
+/// Releases before 0.10.0 backed up only compacted topics.
+bool is_of_older_release(const metadata::metadata_image& image) {
+  return image.level() < metadata::metadata_level::backups_of_every_topic
+         && !image.broker_configs(tier::node_file_defaults).contains("log.cleanup.policy");
+}
+
 /// The heads may be newer than the snapshot, and the source may have had its cleanup.policy from a node's file.
 metadata::config_overrides restored_configs(const metadata::metadata_image& image, const metadata::topic& topic,
                                             const std::string& name, tier_kind kind) {
@@ -32,10 +48,7 @@ metadata::config_overrides restored_configs(const metadata::metadata_image& imag
            || (is_synced && one.first == "write.caching");
   });
   configs[std::string{restored_from_key}] = origin_of(image, topic);
-  const auto& shared = image.broker_configs(metadata::every_broker);
-  auto policy = configs.contains(policy_key)            ? configs.at(policy_key)
-                : shared.contains("log.cleanup.policy") ? shared.at("log.cleanup.policy")
-                                                        : "";
+  const auto policy = cleanup_policy_of(image, topic);
   auto is_compacted = policy.find("compact") != std::string::npos;
   if (kind == tier_kind::tiered) {
     configs[std::string{metadata::remote_storage_key}] = "true";
@@ -44,7 +57,10 @@ metadata::config_overrides restored_configs(const metadata::metadata_image& imag
   } else if (kind == tier_kind::backup) {
     configs.erase(std::string{metadata::remote_storage_key});
     configs.erase("remote.log.copy.disable");
-    configs[policy_key] = is_compacted ? policy : "compact";
+    if (is_compacted)
+      configs[policy_key] = policy;
+    else if (is_of_older_release(image))
+      configs[policy_key] = "compact";
   }
   return configs;
 }
@@ -154,12 +170,12 @@ struct topic_remarks {
       default_retention.push_back(topic.name);
   }
 
-  void add(const topic_plan& topic) {
+  void add(const metadata::metadata_image& source, const topic_plan& topic) {
     if (topic.replaces_unused)
       replaced.push_back(topic.name);
     auto was_uploaded = [](const partition_plan& one) { return one.stored_end > offset{0}; };
     if (topic.kind == tier_kind::none)
-      (is_meant_to_be_stored(topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
+      (is_meant_to_be_stored(source, topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
     else if (std::ranges::none_of(topic.partitions, was_uploaded))
       not_uploaded.push_back(topic.name);
   }
@@ -172,8 +188,7 @@ struct topic_remarks {
     note("these topics exist but have never had a record, so they are replaced; keep their producers stopped",
          replaced);
     note("these topics get fewer replicas than they had, because the cluster has fewer brokers", reduced);
-    note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
-         never_stored);
+    note("these topics had no backup, so their records are lost and they come back empty", never_stored);
     note("these topics have nothing in the store, so they come back empty", not_uploaded);
     note("these topics get the source's default retention as a config, because this cluster's is shorter",
          kept_retention);
@@ -224,7 +239,7 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
         remarks.reduced.push_back(topic.name);
     }
     if (topic.action == topic_action::create) {
-      remarks.add(topic);
+      remarks.add(*plan.snapshot.image, topic);
       remarks.keep_retention(*plan.snapshot.image, target ? *target : unlimited, topic);
     }
     plan.topics.push_back(std::move(topic));

@@ -49,10 +49,11 @@ inline std::string kind_name(metadata::tier_kind kind) {
   return kind == metadata::tier_kind::tiered ? "tiered" : kind == metadata::tier_kind::backup ? "backup" : "none";
 }
 
-inline bool is_meant_to_be_stored(const metadata::config_overrides& configs) {
-  auto policy = configs.find("cleanup.policy");
-  return metadata::is_set(configs, metadata::remote_storage_key)
-         || (policy != configs.end() && policy->second.find("compact") != std::string::npos);
+/// Whether a topic with these configs is tiered or backed up in the cluster that `source` describes.
+inline bool is_meant_to_be_stored(const metadata::metadata_image& source, const metadata::config_overrides& configs) {
+  auto options = metadata::topic_defaults{}.resolve(configs);
+  options.backs_up_uncompacted = source.level() >= metadata::metadata_level::backups_of_every_topic;
+  return metadata::wanted_tier(options, {}, metadata::tier_kind::none) != metadata::tier_kind::none;
 }
 
 inline std::string topic_folder_of(const std::string& partition_folder) {

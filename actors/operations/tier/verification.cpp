@@ -17,22 +17,22 @@ constexpr std::size_t verify_requests_max = 32;
 constexpr std::int64_t first_head_patience_ms = 5'000;
 constexpr std::int64_t first_head_poll_ms = 250;
 
-bool expects_heads(const metadata::topic& topic) {
-  return metadata::is_set(topic.configs, metadata::remote_storage_key) || topic.name == metadata::offsets_topic_name
-         || (is_meant_to_be_stored(topic.configs) && !metadata::is_set(topic.configs, "remote.log.copy.disable")
-             && metadata::traits_of(topic.name).is_backed_up);
+bool expects_heads(const metadata::metadata_image& image, const metadata::topic& topic) {
+  return topic.name == metadata::offsets_topic_name
+         || (is_meant_to_be_stored(image, topic.configs) && metadata::traits_of(topic.name).is_backed_up);
 }
 
 /// The cluster's metadata are from before the partition existed or used the store.
 bool is_forgotten(const checked_partition& one) {
-  return (one.number >= one.topic->partitions.size() || !expects_heads(*one.topic)) && one.found.state.has_records()
+  return (one.number >= one.topic->partitions.size() || !one.expects_head) && one.found.state.has_records()
          && one.found.state.history.writer() != one.writer;
 }
 
-void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored, metadata::writer_token writer,
-                            verification& all) {
+void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored,
+                            const metadata::metadata_image& image, verification& all) {
   auto has_folder = [](const stored_partition& one) { return !one.folder.empty(); };
-  if (!expects_heads(*stored.topic) && std::ranges::none_of(stored.partitions, has_folder))
+  const auto expects_head = expects_heads(image, *stored.topic);
+  if (!expects_head && std::ranges::none_of(stored.partitions, has_folder))
     return;
   auto age_ms = std::max<std::int64_t>(wall_time().value() - cluster.snapshot_at.value(), 0);
   for (std::size_t i = 0; i < stored.partitions.size(); ++i)
@@ -40,7 +40,7 @@ void add_checked_partitions(const stored_cluster& cluster, const stored_topic& s
       all.partitions.push_back(
           {cluster.id, stored.topic, i,
            tier::partition_folder(cluster.id, {stored.topic->id, partition_id{static_cast<std::int32_t>(i)}}),
-           monotonic_ms() + first_head_patience_ms - age_ms, writer});
+           monotonic_ms() + first_head_patience_ms - age_ms, image.store_writer(), expects_head});
 }
 
 result<void> check_once_written(objects::object_store& store, const check_options& options, checked_partition& one) {
@@ -74,7 +74,7 @@ result<void> find_checked_partitions(const backup_reader& reader, const verify_c
     std::ranges::move(found->snapshot.unreadable, std::back_inserter(all.problems));
     std::ranges::move(found->unknown_folders, std::back_inserter(all.unknown_folders));
     for (const auto& [name, topic] : found->topics)
-      add_checked_partitions(cluster, topic, found->snapshot.image->store_writer(), all);
+      add_checked_partitions(cluster, topic, *found->snapshot.image, all);
     auto rivals = reader.rivals(cluster.id);
     if (!rivals)
       return fail(std::move(rivals));
@@ -159,7 +159,7 @@ void judge_absent_partitions(verification& all) {
   for (auto& one : all.partitions)
     if (one.is_absent() && stored.contains(one.topic))
       one.found.damage.push_back({one.folder, true, no_offset, no_offset, missing_folder_text(one.folder)});
-    else if (expects_heads(*one.topic) && seen.insert(one.topic).second)
+    else if (one.expects_head && seen.insert(one.topic).second)
       all.absent_topics.emplace_back(one.cluster, one.topic->name);
   std::erase_if(all.partitions, std::mem_fn(&checked_partition::is_absent));
 }

@@ -19,6 +19,7 @@ struct checked_partition {
   std::string folder;
   std::int64_t head_deadline_ms = 0;
   metadata::writer_token writer{0}; ///< of the snapshot
+  bool expects_head = false;        ///< its topic uses the store, according to the snapshot
   partition_check found{};
 
   bool is_absent() const { return found.state.sequence == 0 && found.damage.empty() && found.own_objects.empty(); }

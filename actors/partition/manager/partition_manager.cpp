@@ -58,7 +58,7 @@ void partition_manager_state::update(const metadata_update& update) {
   directories_.update(update, !plays_ || update.delta->everything);
   if (!std::exchange(plays_, true) || update.delta->everything)
     take_whole_image(*update.image, before.get());
-  else if (update.delta->broker_configs)
+  else if (update.delta->broker_configs || update.image->level() != before->level())
     update.image->for_each_topic([this](const metadata::topic& topic) { take_topic(topic, true); });
   for (auto& removed : update.delta->removed_topics)
     remove_topic(*removed);
@@ -167,6 +167,7 @@ void partition_manager_state::tell_former_replica(const metadata::topic& topic, 
 metadata::topic_options partition_manager_state::options_of(const metadata::topic& topic) const {
   auto options =
       settings_.defaults.resolve(topic.configs, next_.image->overrides_of(settings_.environment.self), topic.name);
+  options.backs_up_uncompacted = next_.image->level() >= metadata::metadata_level::backups_of_every_topic;
   add_feature_options(topic, options);
   return options;
 }

@@ -71,8 +71,12 @@ void resolve_tiering(topic_options& options) {
 tier_kind wanted_tier(const topic_options& options, std::string_view topic_name, tier_kind current) {
   if (options.remote_storage || (current == tier_kind::tiered && !options.remote_delete_on_disable))
     return tier_kind::tiered;
-  auto is_copied = options.cleanup_compact && !options.remote_copy_disable && traits_of(topic_name).is_backed_up;
-  return is_copied ? tier_kind::backup : tier_kind::none;
+  if (options.remote_copy_disable || !traits_of(topic_name).is_backed_up)
+    return tier_kind::none;
+  if (options.cleanup_compact)
+    return tier_kind::backup;
+  // The end of tiering comes first, because only the state `none` makes every replica start at the same offset.
+  return options.backs_up_uncompacted && current != tier_kind::tiered ? tier_kind::backup : tier_kind::none;
 }
 
 } // namespace troupe::metadata

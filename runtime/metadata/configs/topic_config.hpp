@@ -85,6 +85,7 @@ struct topic_options {
   bool remote_copy_disable = false;
   bool remote_delete_on_disable = false;
   bool remote_delete_restored = false;
+  bool backs_up_uncompacted = true; ///< false below metadata_level::backups_of_every_topic; no config sets it
   /// They apply only with `remote_storage`, and are then never -2.
   std::int64_t local_retention_ms = -2;
   std::int64_t local_retention_bytes = -2;

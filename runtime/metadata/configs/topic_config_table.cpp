@@ -204,7 +204,7 @@ constexpr topic_row topic_table[] = {
             "Delays uploads in Kafka. Troupe's uploads are also its backup, and follow remote_upload_interval_ms."),
      "log.remote.copy.lag.ms"},
     {flag("remote.log.copy.disable", "false", full,
-          "Stops uploads. What a tiered topic has in the object store stays readable; a compacted topic's backup is "
+          "Stops uploads. What a tiered topic has in the object store stays readable; any other topic's backup is "
           "deleted."),
      "", &topic_options::remote_copy_disable},
     {flag("remote.log.delete.on.disable", "false", full,

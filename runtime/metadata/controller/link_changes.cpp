@@ -39,9 +39,10 @@ bool has_seen_failures(const alter_link& what, const topic& t) {
 }
 
 /// A compacted or tiered topic can be cut where its logs end, which only the link's coordinator knows.
-bool are_valid_cuts(const topic& t, const std::vector<offset>& cuts) {
-  return std::ranges::equal(t.partitions, cuts,
-                            [](const partition& p, offset at) { return at >= std::max(p.tier->end, offset{0}); });
+bool are_valid_cuts(const topic& t, const std::vector<offset>& cuts, bool can_truncate) {
+  return std::ranges::equal(t.partitions, cuts, [&](const partition& p, offset at) {
+    return at >= offset{0} && (can_truncate || at >= p.tier->end);
+  });
 }
 
 error check_settings(const metadata_image& image, const alter_link& what) {
@@ -239,7 +240,7 @@ error link_control::restart(const cluster_link& link, const mirror_restart& what
   }
   if (what.cuts.empty())
     return copy_again(*t, std::move(mirror), what, now);
-  if (t->is_mirror() || !are_valid_cuts(*t, what.cuts))
+  if (t->is_mirror() || !are_valid_cuts(*t, what.cuts, can_truncate(*t)))
     return {errc::invalid_request,
             "topic " + t->name + " cannot be truncated at these offsets; look at the link's status again"};
   begin_epochs(*t, [&](mirror_progress& progress, partition_id id, leader_epoch epoch) {

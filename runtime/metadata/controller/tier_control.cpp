@@ -38,6 +38,15 @@ bool allows_disabling(const topic& of) {
   return !is_set(of.configs, remote_storage_key) && is_set(of.configs, "remote.log.delete.on.disable");
 }
 
+/// What a topic lacks to take over that state.
+std::string requirement_of(const tier_state& state, const topic_options& options) {
+  if (state.is_tiered())
+    return "remote.storage.enable = true";
+  if (options.backs_up_uncompacted || options.cleanup_compact)
+    return "a topic that is backed up";
+  return "a backup without compaction, and so metadata.version 16: " + std::string{finalize_upgrade_hint};
+}
+
 error check_restored(const restore_topic& what, const topic& created, const topic_options& options) {
   if (what.next_producer_id > restored_producer_id_max)
     return {errc::invalid_request, "the next producer id is out of range"};
@@ -49,9 +58,7 @@ error check_restored(const restore_topic& what, const topic& created, const topi
     if (!state.is_valid() || std::max(epoch, state.last_epoch) > restored_epoch_max)
       return {errc::invalid_request, name + " has an invalid state"};
     if (state.has_records() && wanted_tier(options, created.name, tier_kind::none) != state.kind)
-      return {errc::invalid_config, name
-                                        + (state.is_tiered() ? " needs remote.storage.enable = true"
-                                                             : " needs a compacted topic that is backed up")};
+      return {errc::invalid_config, name + " needs " + requirement_of(state, options)};
     lowest = id + 1;
   }
   return {};
@@ -155,6 +162,7 @@ error tier_control::restore(const restore_topic& what, created_topic& answer) {
   if (!created)
     return answer.what;
   auto options = config().defaults.resolve(created->configs, image().overrides_of(config().self), created->name);
+  options.backs_up_uncompacted = image().level() >= metadata_level::backups_of_every_topic;
   if (auto wrong = check_restored(what, *created, options); wrong != errc::none)
     return wrong;
   auto records = restored_records(what, *created, image().level());

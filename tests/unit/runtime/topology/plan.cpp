@@ -119,7 +119,8 @@ CAF_TEST(turning off tiering or a backup is marked) {
   CAF_CHECK_EQUAL(summary(plan_scope::additive), "~t![remote.storage.enable: true -> false]");
   desired.topics["t"].configs = {{"remote.storage.enable", "true"}, {"remote.log.copy.disable", "true"}};
   CAF_CHECK_EQUAL(summary(), "~t[remote.log.copy.disable: false -> true]");
-  topic.defaults["cleanup.policy"] = "compact";
+  topic.overrides.clear();
+  desired.topics["t"].configs = {{"remote.log.copy.disable", "true"}};
   CAF_CHECK_EQUAL(summary(), "~t![remote.log.copy.disable: false -> true]");
 }
 
