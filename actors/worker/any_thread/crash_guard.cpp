@@ -1,6 +1,7 @@
 #include "actors/worker/any_thread/crash_guard.hpp"
 
 #include "actors/scheduler/worker_count.hpp"
+#include "actors/worker/any_thread/stack_trace.hpp"
 #include "runtime/base/limits.hpp"
 #include <troupe/check.hpp>
 
@@ -12,6 +13,7 @@
 
 #include <poll.h>
 #include <semaphore.h>
+#include <spdlog/spdlog.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -21,6 +23,7 @@ struct crash_guard::thread_state {
   std::function<void(const crash_report&)> on_crash;
   const void* job = nullptr; ///< of a scheduler's worker, which has no guard of its own
   fatal_signal caught{};
+  stack_trace trace{};
   thread_state* next_crashed = nullptr;
 };
 
@@ -46,6 +49,8 @@ namespace {
 
 constexpr std::size_t signal_stack_bytes = 64 * limits::kib;
 constexpr int crash_poll_ms = 10;
+/// on_fatal_signal(), and the code to which the kernel lets it return.
+constexpr int signal_handler_calls = 2;
 
 thread_local crash_guard::thread_state* guarded_thread = nullptr;
 std::atomic<crash_guard::thread_state*> crashed_threads{nullptr};
@@ -62,6 +67,7 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
     thread = &worker;
   if (thread != nullptr && is_own) {
     thread->caught.signal = signal;
+    thread->trace.capture(signal_handler_calls);
     ++unrecorded_crashes;
     thread->next_crashed = crashed_threads.load();
     while (!crashed_threads.compare_exchange_weak(thread->next_crashed, thread)) {
@@ -85,12 +91,17 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
         guarded_actors::all().notify(thread.job, report);
       else
         thread.on_crash(report);
+      // Last, because reading the names takes time and memory, and the commit must not depend on either.
+      spdlog::error("stack trace of the thread that got signal {}:", report->signal);
+      for (const auto& line : thread.trace.lines())
+        spdlog::error("  {}", line);
     }
   }
 }
 
 void catch_fatal_signals() {
   CHECK(::sem_init(&crash_posted, 0, 0) == 0);
+  stack_trace::prepare();
   std::thread{report_crashes}.detach();
   for (int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP}) {
     struct sigaction action {};
@@ -139,6 +150,8 @@ crash_guard::crash_guard(std::function<void(const crash_report&)> on_crash)
 }
 
 crash_guard::~crash_guard() { guarded_thread = nullptr; }
+
+bool crash_guard::is_active() noexcept { return guarded_thread != nullptr; }
 
 actor_crash_guard::actor_crash_guard(const caf::actor& actor, std::function<void(const crash_report&)> on_crash)
     : job_(job_of(actor)), on_crash_(std::move(on_crash)) {

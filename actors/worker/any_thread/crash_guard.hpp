@@ -1,6 +1,6 @@
 // Lets a process record why it dies. When a guarded thread gets a fatal signal, it waits in the signal handler while
-// the other threads commit the crash. The signal then takes its default action, so the exit status and the core dump
-// stay as they were. A signal for which the program has its own handler is left alone.
+// the other threads commit the crash and log its stack trace. The signal then takes its default action, so the exit
+// status and the core dump stay as they were. A signal for which the program has its own handler is left alone.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +29,9 @@ public:
   ~crash_guard();
   crash_guard(const crash_guard&) = delete;
   crash_guard& operator=(const crash_guard&) = delete;
+
+  /// Whether the calling thread has one.
+  static bool is_active() noexcept;
 
   struct thread_state;
 

@@ -42,6 +42,13 @@ caf::error retry_error(const std::string& why, std::chrono::milliseconds delay) 
 caf::actor detail::wake_handler(caf::actor lazy) {
   if (auto* scheduled = dynamic_cast<caf::scheduled_actor*>(caf::actor_cast<caf::abstract_actor*>(lazy))) {
     pass_exceptions(scheduled);
+    scheduled->set_default_handler(
+        [](caf::scheduled_actor* self, caf::message_view& sent) -> caf::result<caf::message> {
+          const auto& content = sent.content();
+          if (!content.empty() && content.match_element<context>(content.size() - 1))
+            return caf::sec::unexpected_message; // finish_call() reports it, without the content of the record
+          return caf::print_and_drop(self, sent);
+        });
     caf::anon_send(lazy, caf::sys_atom_v, caf::get_atom_v, "info"); // CAF answers it without the behavior
   }
   return lazy;
@@ -56,14 +63,31 @@ namespace {
 constexpr std::size_t waiting_turns_max = 100'000;
 
 template <class Type>
-void reply_if_it_is(const caf::message& response, context& in) {
-  if (response.match_elements<Type>())
-    in.reply(response.get_as<Type>(0));
+bool reply_if_it_is(const caf::message& response, context& in) {
+  if (!response.match_elements<Type>())
+    return false;
+  in.reply(response.get_as<Type>(0));
+  return true;
 }
 
 template <class... Types>
-void reply_with_any(const caf::message& response, context& in) {
-  (reply_if_it_is<Types>(response, in), ...);
+bool reply_with_any(const caf::message& response, context& in) {
+  return (reply_if_it_is<Types>(response, in) || ...);
+}
+
+void reply_with_response(const caf::message& response, context& in) {
+  if (response.empty() || response.match_elements<caf::unit_t>() || response.match_elements<caf::atom_value>())
+    return; // it only ends the call
+  if (!reply_with_any<std::string, std::int16_t, std::int32_t, std::int64_t, std::uint16_t, std::uint32_t,
+                      std::uint64_t, float, double, bool>(response, in))
+    throw std::invalid_argument{"the CAF actor has responded to an ask with a value that is neither text nor a number: "
+                                "respond with troupe::encoded(value)"};
+}
+
+std::string missing_handler_error(const metadata::actor_definition& actor, std::string_view first_parameter) {
+  const auto type = actor.type.empty() ? "" : " '" + actor.type + "'";
+  return "the CAF actor" + type + " has no handler for (" + std::string{first_parameter}
+         + ", troupe::context&): add one with exactly these two parameters to its behavior";
 }
 
 } // namespace
@@ -99,7 +123,7 @@ void caf_handler::spawn() {
 
 void caf_handler::start(context& in) {
   spawn();
-  is_starting_ = state_.settings.has_stores && state_.settings.definition.inputs.empty();
+  is_starting_ = host_.is_source;
   if (!is_starting_)
     return;
   accept_turns();
@@ -129,6 +153,11 @@ bool caf_handler::take_turn(context& in) {
   turns_.pop_front();
   state_.progress.has_turn = !turns_.empty();
   return true;
+}
+
+void caf_handler::handle(const message& input, context& in) {
+  expected_ = "const troupe::message&";
+  ask(caf::make_message(input), in);
 }
 
 void caf_handler::expired(const timer& due, context& in) {
@@ -208,14 +237,12 @@ void caf_handler::finish_call(context& in) {
   const auto expected = std::exchange(expected_, {});
   if (std::exchange(is_starting_, false) && outcome == caf::sec::unexpected_message)
     return;
-  if (outcome == caf::sec::unexpected_message && !expected.empty())
-    troupe::detail::reject_use(in,
-                               "the CAF actor has no handler for (" + std::string{expected} + ", troupe::context&)");
+  if (outcome == caf::sec::unexpected_message)
+    troupe::detail::reject_use(in, missing_handler_error(state_.settings.definition, expected));
   if (outcome && outcome != caf::sec::unexpected_response)
     throw_failure(outcome);
   if (outcome && troupe::detail::awaits_reply(in))
-    reply_with_any<std::string, std::int32_t, std::int64_t, std::uint32_t, std::uint64_t, double, bool>(
-        outcome.context(), in);
+    reply_with_response(outcome.context(), in);
   if (turn_done_.pending())
     turn_done_.deliver(caf::unit);
 }

@@ -17,11 +17,12 @@ class caf_handler final : public troupe::detail::any_handler {
 public:
   struct host {
     caf::event_based_actor* self;
-    caf::actor owner;
+    caf::actor owner{}; ///< gets turn_wanted; may be null
     /// The response has arrived. finish_call() must follow.
     std::function<void()> resume;
     /// The actor has crashed the process during a call. It is called on another thread, and may be empty.
-    std::function<void(const crash_report&)> on_crash;
+    std::function<void(const crash_report&)> on_crash{};
+    bool is_source = false; ///< it gets troupe::started
   };
 
   caf_handler(host owner, call_state& state, std::function<caf::actor(caf::actor_system&)> spawn);
@@ -30,7 +31,7 @@ public:
   ~caf_handler() override;
 
   void start(context& in) override;
-  void handle(const message& input, context& in) override { ask(caf::make_message(input), in); }
+  void handle(const message& input, context& in) override;
   void expired(const timer& due, context& in) override;
   void closed(const window& done, context& in) override;
   bool has_expired() const override { return true; }
@@ -73,7 +74,7 @@ private:
   std::optional<std::string> idle_error_;
   std::deque<turn> turns_;
   caf::response_promise turn_done_;
-  std::string_view expected_;         ///< the first parameter of the current call, unless it is a record
+  std::string_view expected_;         ///< the first parameter of the current call
   std::uint64_t refusals_before_ = 0; ///< schema_refusals() at the start of the call
   bool is_awaited_ = false;
   bool is_starting_ = false;

@@ -197,6 +197,7 @@ private:
     handler_ = settings_.type.create();
     if (const auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
       caf_handler::host host{self_, settings_.owner, [this] { resume(); }, {}};
+      host.is_source = state_.settings.has_stores && state_.settings.definition.inputs.empty();
       if (settings_.has_own_thread)
         host.on_crash = [this](const crash_report& report) { on_crash(report); };
       const auto adapter = std::make_shared<caf_handler>(std::move(host), state_, spawning->spawn);
