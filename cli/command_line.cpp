@@ -8,6 +8,7 @@
 #include "cli/help/help_format.hpp"
 #include "cli/help/kafka_spellings.hpp"
 #include "cli/kafka_tools/kafka_tools.hpp"
+#include "cli/program.hpp"
 #include "cli/try/try_command.hpp"
 
 #include <algorithm>
@@ -113,12 +114,18 @@ const std::string_view first_steps =
   troupe up cluster.toml                        run the nodes of a file, with a live status table
 )";
 
+/// With the program's own release in a second line, if it has set one.
+static std::string version_text() {
+  const auto& own = program_types().version();
+  return "troupe " TROUPE_VERSION + (own.empty() ? "" : "\nprogram " + own);
+}
+
 int run_command_line(std::vector<std::string> arguments, const streams& to) {
   if (!arguments.empty() && arguments.front() == kafka_tool_word)
     return run_kafka_tool({arguments.begin() + 1, arguments.end()}, to);
   CLI::App app{"Troupe: an event-streaming platform for Kafka clients and for actors.", "troupe"};
   app.footer("First steps:\n" + std::string{first_steps} + std::string{about_help} + std::string{exit_status_words});
-  app.set_version_flag("--version", "troupe " TROUPE_VERSION);
+  app.set_version_flag("--version", version_text());
   app.require_subcommand(1);
   app.option_defaults()->always_capture_default(false);
   invocation chosen;

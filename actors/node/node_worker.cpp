@@ -52,6 +52,7 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
     settings.types = *parts.ports.actor_types;
   for (const auto& [name, type] : settings.types.types())
     settings.own_types.push_back(name);
+  settings.program_version = settings.types.version();
   add_builtin_actors(settings.types, options);
   settings.builtin_types = builtin_type_names();
   settings.builtin_traits = builtin_traits;

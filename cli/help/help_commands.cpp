@@ -5,6 +5,7 @@
 #include "cli/help/help_format.hpp"
 #include "cli/help/manual.hpp"
 #include "cli/profile/profiles.hpp"
+#include "cli/program.hpp"
 #include "cli/schema/registry_access.hpp"
 #include "runtime/base/text.hpp"
 
@@ -110,7 +111,10 @@ void add_help_commands(CLI::App& app, invocation& chosen) {
       add_command(app, "version", "Print the version.", "  troupe version\n"), chosen,
       [&app] { return app.version() + '\n'; },
       [] {
-        return json{{"version", TROUPE_VERSION}};
+        json line{{"version", TROUPE_VERSION}};
+        if (const auto& own = program_types().version(); !own.empty())
+          line["program_version"] = own;
+        return line;
       });
 }
 

@@ -25,6 +25,14 @@ public:
     return *this;
   }
   application& add(std::string name, handler_type type);
+  /// The first parameter keeps add<T>() from choosing it.
+  template <int&... None, class T>
+  application& add(std::string /*name*/, T /*code*/) requires(!std::convertible_to<T, handler_type>) {
+    static_assert(std::convertible_to<T, handler_type>,
+                  "a handler must accept `(const troupe::message&, troupe::context&)`. For a CAF actor, write "
+                  "`add(name, troupe::actor_handler(f))`; see <troupe/actor_handler.hpp>");
+    return *this;
+  }
   /// One T for each key: see <troupe/entity.hpp>.
   template <class T>
   application& add_entity(std::string name) {
@@ -46,6 +54,12 @@ public:
     return *this;
   }
 
+  /// The release of your program, such as "1.4.2" or a commit. `version` prints it, and `status` shows it for each
+  /// node. Throws std::invalid_argument unless it is 1 to 100 printable ASCII characters.
+  application& set_version(std::string version);
+  /// Empty unless it was set.
+  const std::string& version() const noexcept { return version_; }
+
   const std::map<std::string, handler_type, std::less<>>& types() const noexcept { return types_; }
 
   /// Runs the `troupe` command line and returns its exit status. Nodes started by `node` and `up` have these types
@@ -57,6 +71,7 @@ private:
 
   detail::task_table tasks_;
   std::map<std::string, handler_type, std::less<>> types_;
+  std::string version_;
 };
 
 } // namespace troupe

@@ -1,7 +1,16 @@
-// Tasks and traits that depend on the options of an actor.
+// Tasks and traits that depend on the options of an actor, and the version of the program that has the types.
 #include <troupe/application.hpp>
 
 namespace troupe {
+
+application& application::set_version(std::string version) {
+  constexpr std::size_t version_max_bytes = 100;
+  const auto is_printable = [](char letter) { return letter >= ' ' && letter <= '~'; };
+  if (version.empty() || version.size() > version_max_bytes || !std::ranges::all_of(version, is_printable))
+    throw std::invalid_argument{"the version of a program must be 1 to 100 printable ASCII characters"};
+  version_ = std::move(version);
+  return *this;
+}
 
 handler_type handler_type::with_tasks(task_source add) const {
   auto type = *this;
