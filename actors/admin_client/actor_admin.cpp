@@ -187,14 +187,14 @@ std::vector<std::string> unassigned_instances(admin_client& admin, const actors_
 
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control, bool validate_only) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
+    admin_client::config_changes changes;
     if (control == actor_control::restart)
-      return alter_actor(
-          admin, actor.name,
-          {{std::string{metadata::actor_restart_epoch_key}, std::to_string(actor.restart_epoch % INT64_MAX + 1)}},
-          validate_only);
-    return alter_actor(admin, actor.name,
-                       {{std::string{metadata::actor_paused_key}, control == actor_control::pause ? "true" : "false"}},
-                       validate_only);
+      changes.emplace_back(metadata::actor_restart_epoch_key, std::to_string(actor.restart_epoch % INT64_MAX + 1));
+    else
+      changes.emplace_back(metadata::actor_paused_key, control == actor_control::pause ? "true" : "false");
+    if (actor.retiring)
+      changes.emplace_back(metadata::actor_retiring_key, "false");
+    return alter_actor(admin, actor.name, changes, validate_only);
   });
 }
 

@@ -6,10 +6,15 @@
 #include "runtime/topology/actor_defaults.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
+#include "runtime/worker/state/run_id.hpp"
 
 namespace troupe::testing {
 
 namespace {
+
+/// Of the commits that committed() or retire() causes in a row. On a node they would go on forever.
+constexpr int commits_in_a_row_max = 100;
+constexpr std::uint64_t test_run_id = 0x7e57;
 
 struct stepped_clock final : clock_port {
   explicit stepped_clock(std::int64_t wall_ms) : start_ms(wall_ms) {}
@@ -77,13 +82,31 @@ public:
         record_steps(std::make_shared<worker::call_state>(
                          test_call_settings(type, std::move(definition), options, clock_, tables_)),
                      type.traits()),
-        is_import_(options.is_import), has_other_actors_(!options.actors.empty()) {
+        type_(type), is_import_(options.is_import), has_other_actors_(!options.actors.empty()) {
+    if (type.traits().acts_exactly_once)
+      worker::require_stored(state_.stores, worker::ensure_run_id(state_.stores, test_run_id));
     handler_ = type.create();
     state_.event_time().load({});
     adopt();
     begin_step();
     end_round({});
     run([this] { call([this] { handler_->start(context_); }); });
+  }
+
+  void restart() {
+    replace_handler();
+    run([this] { call([this] { handler_->start(context_); }); });
+  }
+
+  void retire() {
+    replace_handler();
+    auto is_done = false;
+    for (int round = 0; !is_done; ++round) {
+      if (round == commits_in_a_row_max)
+        throw std::logic_error{"retire() keeps returning false"};
+      run([&] { call([&] { is_done = handler_->retire(context_); }); });
+      flush();
+    }
   }
 
   void handle(std::string_view topic, const outgoing_message& record) {
@@ -244,8 +267,23 @@ private:
     }
   }
 
+  void replace_handler() {
+    state_.timers = {};
+    handler_ = type_.create();
+    adopt();
+  }
+
+  /// And commits. What committed() changes is flushed and committed too.
   void flush() {
-    run([this] { call([this] { handler_->flush(context_); }); });
+    for (int round = 0; round < commits_in_a_row_max; ++round) {
+      run([this] { call([this] { handler_->flush(context_); }); });
+      if (!handler_->has_committed())
+        return;
+      state_.stores.take_changes([](std::string_view, std::optional<std::string_view>) {});
+      run([this] { tell_commit(); });
+      if (!state_.stores.has_changes())
+        return;
+    }
   }
 
   void end_round(worker::progress_times reached) {
@@ -278,6 +316,7 @@ private:
   }
 
   worker::instance_time& time_ = state_.time();
+  handler_type type_;
   bool is_import_;
   bool has_new_records_ = false; ///< since settle()
   bool has_other_actors_;        ///< then `outputs` are topics, even if an actor has the same name
@@ -304,6 +343,8 @@ std::vector<message> test_handler::sent(const std::string& output) {
   return parts_->take_sent(output);
 }
 void test_handler::advance(std::chrono::milliseconds time) { parts_->advance(time); }
+void test_handler::restart() { parts_->restart(); }
+void test_handler::retire() { parts_->retire(); }
 void test_handler::close_windows() { parts_->close_windows(); }
 void test_handler::set_clock(std::int64_t wall_ms) { parts_->set_clock(wall_ms); }
 std::optional<std::int64_t> test_handler::next_timer_ms() const { return parts_->next_timer_ms(); }

@@ -157,9 +157,12 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
   // A script may tell its own keys.
   if (type.name != script_type && std::ranges::find_first_of(actor.inputs, actor.outputs) != actor.inputs.end())
     add("outputs", actor.type + " would read its own output forever");
-  auto needs_stores = [](const handler_traits& traits) { return traits.is_keyed() || traits.keeps_time; };
-  if (actor.is_queue() && needs_stores(builtin_catalog().types().at(actor.type).traits_for(actor.options)))
+  const auto traits = builtin_catalog().types().at(actor.type).traits_for(actor.options);
+  if (actor.is_queue() && (traits.is_keyed() || traits.keeps_time || traits.acts_exactly_once))
     add("mode", actor.type + " keeps state, so it cannot be a queue");
+  if (traits.acts_exactly_once && actor.guarantee.is_set()
+      && actor.guarantee == metadata::actor_guarantee::at_least_once)
+    add("guarantee", actor.type + " is always exactly-once; remove guarantee");
   type.read_options(read, actor);
   read.reject_unknown();
   for (const auto& [key, message] : read.problems())

@@ -114,7 +114,7 @@ copy_options::copy_options(option_reader& read)
     used.push_back(field);
     if (field.steps.empty() && (lines.is_used() ? !field.is_on_key : option == "fields" || option == "drop"))
       read.reject(option, "names the whole value; write value.value for a field that is named value");
-    else if (!field.is_on_key)
+    else if (!field.is_on_key && !(option == "where" && schema_client::header_name_of(field)))
       lines.check_field(read, option, field);
   };
   for (const auto& condition : where)

@@ -95,6 +95,18 @@ std::vector<std::string> option_reader::list(const std::string& key, bool keeps_
   return items;
 }
 
+std::map<std::string, std::string> option_reader::table(const std::string& key) {
+  text(key);
+  if (has(key))
+    reject(key, "must be a table with at least one entry, such as { name = \"value\" }");
+  const auto prefix = key + '.';
+  std::map<std::string, std::string> entries;
+  for (const auto& [name, value] : options_)
+    if (name.starts_with(prefix))
+      entries.emplace(name.substr(prefix.size()), text(name));
+  return entries;
+}
+
 template <class Item>
 std::vector<Item> option_reader::parsed_list(const std::string& key) {
   std::vector<Item> items;

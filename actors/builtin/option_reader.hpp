@@ -42,6 +42,8 @@ public:
   std::unique_ptr<RE2> ordered_pattern(const std::string& key);
   /// Without repeated items, unless `keeps_repeats`.
   std::vector<std::string> list(const std::string& key, bool keeps_repeats = false);
+  /// An option such as `columns = { a = "x" }`, which a definition holds as "columns.a". Empty if it is not set.
+  std::map<std::string, std::string> table(const std::string& key);
   std::vector<field_path> fields(const std::string& key);
   /// Refuses a field of the record's key.
   std::vector<field_path> value_fields(const std::string& key);

@@ -66,6 +66,14 @@ json::value& record_fields::document_with(const field_path& field) {
   return document;
 }
 
+const json::value& record_fields::document_with_header(const field_path& field) {
+  if (const auto text = input_.header(schema_client::header_name_of(field).value())) {
+    header_ = schema_client::header_document(field, *text);
+    return header_;
+  }
+  return document_with({}); // a value that is not JSON lacks the field, which is no error for a header
+}
+
 json::value* record_fields::find(const field_path& field) {
   const auto* found = schema_client::find_field(document_with(field), field.steps);
   if (std::string printed; field.steps.empty() && !json::print_string(printed, found->text))
@@ -109,7 +117,9 @@ std::string record_fields::key_from(const std::vector<field_path>& fields) {
 }
 
 bool record_fields::meets(const std::vector<field_condition>& conditions) {
-  auto documents = [this](const field_path& field) -> const json::value& { return document_with(field); };
+  auto documents = [this](const field_path& field) -> const json::value& {
+    return schema_client::header_name_of(field) ? document_with_header(field) : document_with(field);
+  };
   return std::ranges::all_of(conditions, [&](const auto& one) { return one.holds(documents); });
 }
 

@@ -37,6 +37,8 @@ public:
   const message& input() const { return input_; }
   /// The key or the value, whichever has the field. Text that is not JSON has no fields.
   json::value& document_with(const field_path& field);
+  /// For `header.NAME`: a document with that header or, if the record has none, the value. Valid until the next call.
+  const json::value& document_with_header(const field_path& field);
   /// Null if the field is missing.
   json::value* find(const field_path& field);
   json::value& get(const field_path& field);
@@ -58,6 +60,7 @@ private:
   json_reader reader_;
   json::value key_;
   json::value value_;
+  json::value header_;
   json::value missing_ = schema_client::json_node(json::kind::null, "null");
   bool is_key_decoded_ = false;
   bool is_value_decoded_ = false;

@@ -109,7 +109,8 @@ void check_actors(admin_client& client, cluster_status& status) {
       if (status.actor_problems.empty() && status.missing.empty())
         status.actor_problems = admin_requests::unassigned_instances(client, *actors, *workers);
       for (const auto& [name, actor] : *actors)
-        std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client)),
+        std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client),
+                                                   known_traits(actor, *workers).value_or(handler_traits{})),
                           std::back_inserter(status.warnings));
     }
 }

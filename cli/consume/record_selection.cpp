@@ -168,11 +168,15 @@ result<bool> record_selection::take(const client::received_record& record, shown
   const filtered_part value{shown.value, shown.decoded_value.or_else(shown.value), arguments_.value_format};
   const auto& text = arguments_.condition_text;
   has_tested_ = true;
+  const auto headers = record.headers();
+  const auto header = schema_client::lookup_in(headers);
   std::erase_if(missing_fields_, [&](const auto& field) {
+    if (const auto name = schema_client::header_name_of(field); name && header(*name))
+      return true;
     return has_nested_field(schema_client::document_of((field.is_on_key ? key : value).compared_by(text)), field.steps);
   });
   return (!arguments_.pattern || key.contains(*arguments_.pattern) || value.contains(*arguments_.pattern))
-         && schema_client::meets_all(arguments_.conditions, key.compared_by(text), value.compared_by(text));
+         && schema_client::meets_all(arguments_.conditions, key.compared_by(text), value.compared_by(text), header);
 }
 
 void record_selection::report_missing_fields() const {

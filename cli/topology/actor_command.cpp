@@ -139,6 +139,8 @@ std::string instance_notes(const json& instances) {
   for (const auto& one : instances) {
     if (one["problem"] != "")
       text += "\nwarning: " + status_cell(one["problem"]);
+    for (const auto& [name, value] : one["gauges"].items())
+      text += "\ninstance " + status_cell(one["instance"]) + ": " + name + " is " + value.dump();
     if (!one["slow_call"].is_null())
       text += "\ninstance " + status_cell(one["instance"]) + " is still handling " + status_cell(one["slow_call"]);
   }
@@ -210,6 +212,9 @@ int request_control(const actor_arguments& arguments, const streams& to, admin_c
   to.out << (arguments.is_json ? to_line(json{{"name", arguments.name}, {"requested", verb}})
                                : "actor " + arguments.name + ": " + verb + (arguments.is_dry_run ? " would be" : "")
                                      + " requested\n");
+  if (Control == admin_requests::actor_control::pause)
+    if (const auto note = operations::read_traits(admin, arguments.name).pause_note; !note.empty())
+      to.err << "note: " << note << '\n';
   return exit_done;
 }
 

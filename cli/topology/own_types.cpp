@@ -115,6 +115,9 @@ void resolve_traits(const config::topology& file, topology::cluster_state& actua
     if (const auto traits = builtin ? builtin : own_traits(stored->second, actual))
       actual.traits[stored->first] = *traits;
   }
+  for (const auto& [name, actor] : actual.actors) // for the plan of their deletion
+    if (const auto traits = builtin_traits(actor); traits && traits->retires)
+      actual.traits.try_emplace(name, *traits);
 }
 
 } // namespace troupe::command

@@ -5,6 +5,7 @@
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/operations/actor/actor_deletion.hpp"
 #include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor/actor_retirement.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/topic_changes.hpp"
@@ -84,7 +85,11 @@ struct operation_runner {
   result<void> operator()(const topology::configure_actor& how) const {
     return admin_requests::alter_actor(admin, name, how.configs);
   }
-  result<void> operator()(topology::delete_actor) const { return operations::delete_actor_and_offsets(admin, name); }
+  result<void> operator()(topology::delete_actor) const {
+    if (const auto retired = operations::retire_actor(admin, name); !retired)
+      return fail(retired.error().code, retired.error().detail + operations::forced_deletion_hint(name));
+    return operations::delete_actor_and_offsets(admin, name);
+  }
 
   result<void> operator()(const topology::rename_actor& how) const {
     return operations::rename_actor(admin, how.from, name).map([](bool) {});

@@ -104,6 +104,9 @@ public:
   /// Writes a record to the dead-letter topic, from where `troupe actor replay` sends it to `origin_topic`, by default
   /// the first input. Without a dead-letter topic the call fails.
   void dead_letter(const outgoing_message& record, std::string_view error, std::string_view origin_topic = {});
+  /// The same for a record that the handler has received, in this call or an earlier one; see stored_input(). The
+  /// letter has its topic, partition and offset.
+  void dead_letter(const message& record, std::string_view error);
   bool has_dead_letter_topic() const;
 
   /// Runs a task once this call is committed, and later gives the current key() its result or a call_failed: see
@@ -121,12 +124,18 @@ public:
   std::string_view key() const;
   /// The current record. Throws std::logic_error in other calls.
   const message& input() const;
+  /// The same as its topic has it. For a replayed or repartitioned record, that is one of the actor's own topics. Only
+  /// these offsets always rise within a partition.
+  const message& stored_input() const;
 
   /// Writes a line to the process's log, with the actor, the instance and the current offset.
   void log(std::string_view text) const;
   void warn(std::string_view text) const;
   /// Shows a lasting problem in `troupe status`, until it is replaced by empty text or the handler restarts.
   void report_problem(std::string_view text);
+  /// Shows a figure in `troupe actor describe` and in the metrics, until the handler restarts. An instance may have 16.
+  /// A name has up to 64 lower-case letters, digits and underscores.
+  void report_gauge(std::string_view name, std::int64_t value);
   /// For an actor without inputs: this call or an earlier one has sent everything that existed at `wall_ms`. The actors
   /// that read its outputs close no window before that. Report 0 in start(), and then the time of each complete pass.
   void report_progress(std::int64_t wall_ms);
@@ -181,6 +190,9 @@ public:
   const std::string& name() const;
   /// The partition that this instance reads of each input; 0 if there is only one instance. In a queue, its number.
   std::int32_t instance() const;
+  /// For a type with acts_exactly_once: 16 random hexadecimal digits that belong to this instance's state. They are
+  /// committed before start(), and only a reset changes them.
+  std::string run_id() const;
   bool is_exactly_once() const;
   /// Whether an output without a timestamp gets the time of its cause, instead of that of the clock.
   bool passes_time_on() const;

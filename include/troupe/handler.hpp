@@ -4,6 +4,8 @@
 //     void operator()(const troupe::message&, troupe::context&);      // each record
 //     void start(troupe::context&);                                   // first, with the stores restored
 //     void flush(troupe::context&);                                   // before each commit; may send and change stores
+//     void committed(troupe::context&);                               // after each commit; may change stores, not send
+//     bool retire(troupe::context&);                                  // instead of start(), before the actor is deleted
 //     void expired(const troupe::timer&, troupe::context&);           // each stored timer, see context::schedule()
 //     void closed(const troupe::window&, troupe::context&);           // each window, see <troupe/windows.hpp>
 //     troupe::event_time time_of(const troupe::message&);             // a record's time, instead of its timestamp
@@ -18,7 +20,8 @@
 //     static constexpr bool keeps_keyless_records = true;             // key_of() is only for records with a key
 //     std::optional<std::string> forwarded_value(const troupe::message&); // after key_of(): a smaller value to forward
 //
-//     static constexpr bool passes_time_on = true;                    // these five: see <troupe/handler_traits.hpp>
+//     static constexpr bool acts_exactly_once = true;                 // these six: see <troupe/handler_traits.hpp>
+//     static constexpr bool passes_time_on = true;
 //     static constexpr bool ignores_event_time = true;
 //     static constexpr bool delays_records = true;
 //     static constexpr bool sends_as_calls_end = true;
@@ -32,7 +35,10 @@
 //     void migrate(int from, troupe::context&);                       // before start(), once for state that is older
 // clang-format on
 //
-// Each context parameter but that of migrate() may be left out. What operator() returns is the reply to an ask.
+// Each context parameter may be left out, except in migrate(), committed() and retire(). What operator() returns is
+// the reply to an ask.
+// retire() gets no records or timers. If it returns false, it is called again after a commit. If it throws, the
+// deletion fails.
 // A type with `version` and without migrate() keeps older state as it is.
 //
 // Each instance has its own handler object, which gets one call at a time and may block. One that throws is destroyed
@@ -64,6 +70,19 @@ public:
 
 private:
   std::chrono::milliseconds delay_;
+};
+
+/// Another system is unavailable. Every operator sees the text in `troupe status`, so it must not quote a record.
+/// Outside the call for a record or a stored timer, the handler is replaced, which does not count against max_restarts.
+class outage : public retry_later {
+public:
+  using retry_later::retry_later;
+};
+
+/// An outage that lasts until an operator acts, so `troupe status` is unhealthy at once. The text names the remedy.
+class needs_operator : public outage {
+public:
+  using outage::outage;
 };
 
 /// A codec cannot get a schema from the registry, or cannot register one. The record is not at fault, so it waits.
@@ -112,6 +131,9 @@ public:
   virtual void handle(const message&, context&) {}
   virtual void flush(context&) {}
   virtual bool has_flush() const { return false; }
+  virtual void committed(context&) {}
+  virtual bool has_committed() const { return false; }
+  virtual bool retire(context&) { return true; }
   virtual std::optional<std::int64_t> assigned(std::string_view, std::int32_t) { return std::nullopt; }
   virtual void revoked(std::string_view, std::int32_t) {}
   virtual std::shared_ptr<void> prepare(const message&) const { return nullptr; }
@@ -133,6 +155,12 @@ concept has_start = requires(T& code, context& in) { code.start(in); } || requir
 
 template <class T>
 concept flushes = requires(T& code, context& in) { code.flush(in); } || requires(T& code) { code.flush(); };
+
+template <class T>
+concept follows_commits = requires(T& code, context& in) { code.committed(in); };
+
+template <class T>
+concept retires = requires(T& code, context& in) { { code.retire(in) } -> std::same_as<bool>; };
 
 template <class T>
 concept prepares = requires(T& code, const message& input) { T::concurrency; code.prepare(input); };
@@ -249,6 +277,9 @@ void check_signatures() {
                 "declare `troupe::event_time time_of(const troupe::message&)`, or rename time_of()");
   static_assert(migrates<T> || !names_migrate<T>, "declare `static constexpr int version` and `void migrate(int from, "
                                                   "troupe::context&)`, or rename migrate()");
+  static_assert(
+      retires<T> || !requires(T & code, context & in) { code.retire(in); },
+      "declare `bool retire(troupe::context&)`, or rename retire()");
 }
 
 template <class T>
@@ -279,6 +310,17 @@ public:
       code_.flush();
   }
   bool has_flush() const override { return flushes<T>; }
+  void committed([[maybe_unused]] context& in) override {
+    if constexpr (follows_commits<T>)
+      code_.committed(in);
+  }
+  bool has_committed() const override { return follows_commits<T>; }
+  bool retire([[maybe_unused]] context& in) override {
+    if constexpr (retires<T>)
+      return code_.retire(in);
+    else
+      return true;
+  }
   std::optional<std::int64_t> assigned([[maybe_unused]] std::string_view topic,
                                        [[maybe_unused]] std::int32_t partition) override {
     std::optional<std::int64_t> first;
@@ -390,6 +432,8 @@ constexpr handler_traits traits_of() {
   traits.delays_records = requires { requires T::delays_records; };
   traits.sends_as_calls_end = requires { requires T::sends_as_calls_end; };
   traits.is_self_contained = requires { requires T::is_self_contained; };
+  traits.acts_exactly_once = requires { requires T::acts_exactly_once; };
+  traits.retires = retires<T>;
   if constexpr (prepares<T>) {
     static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");
     traits.concurrency = static_cast<int>(T::concurrency);

@@ -65,6 +65,16 @@ struct handler_traits {
   std::span<const std::string_view> tuning_options{};
   /// The option that chooses the keys of its state, if any.
   std::string_view key_option{};
+  /// It keeps another system in step with its commits. The actor is always exactly-once, and has a context::run_id().
+  /// Each start() follows a commit by that very instance, so an instance that was replaced does not get there.
+  bool acts_exactly_once = false;
+  bool retires = false; ///< it has retire()
+  /// What a pause costs, such as "its replication slot holds WAL while it is paused".
+  std::string_view pause_note{};
+  /// What retire() does, such as "it drops its replication slot first".
+  std::string_view deletion_note{};
+  /// The options that name what it reads or writes outside the cluster.
+  std::span<const std::string_view> endpoint_options{};
 
   constexpr bool takes(std::string_view type) const {
     return takes_any_record || std::ranges::count(message_types, type) > 0;

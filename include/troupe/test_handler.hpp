@@ -52,7 +52,7 @@ public:
     return test_handler{application{}.add_entity<T>("tested").types().at("tested"), std::move(definition)};
   }
 
-  /// A record of any input, followed by flush(), or a row of one of the `tables`.
+  /// A record of any input, followed by flush() and committed(), or a row of one of the `tables`.
   void handle(std::string_view topic, const outgoing_message& record);
 
   /// To the first input. `options.timeout` is not used.
@@ -94,6 +94,10 @@ public:
   void advance(std::chrono::milliseconds time);
   /// Closes all open windows, and fires the event timers before them.
   void close_windows();
+  /// Replaces the handler by a new one, which finds the same stores, and calls its start().
+  void restart();
+  /// As before a deletion: calls retire() of a new handler, with a commit after each call, until it returns true.
+  void retire();
 
 private:
   class parts;

@@ -76,6 +76,9 @@ struct actor_definition {
   defaulted<actor_on_gap> on_gap = {};
   defaulted<actor_late_records> late_records = {};
 
+  /// Set while `troupe actor delete` waits for the instances to run retire(), which they do even if it is paused.
+  bool retiring = false;
+
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
   bool states_default_timestamps = false;
@@ -121,10 +124,12 @@ inline std::string repartition_topic(std::string_view actor) { return std::strin
 constexpr std::string_view actor_option_prefix = "options.";
 constexpr std::string_view actor_wait_for_upstream_key = "wait.for.upstream";
 constexpr std::string_view actor_paused_key = "paused";
+constexpr std::string_view actor_retiring_key = "retiring";
 constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
 constexpr std::string_view actor_incarnation_key = "incarnation";
 constexpr bool is_actor_state(std::string_view key) {
-  return key == actor_paused_key || key == actor_restart_epoch_key || key == actor_incarnation_key;
+  return key == actor_paused_key || key == actor_retiring_key || key == actor_restart_epoch_key
+         || key == actor_incarnation_key;
 }
 
 std::span<const config_option> actor_options();

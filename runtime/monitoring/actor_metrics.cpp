@@ -26,6 +26,7 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
     sum.store_bytes = sum.timers = sum.state_lost = sum.open_calls = sum.failing_calls = sum.waiting = 0;
     sum.stalled = sum.waiting_keys = 0;
     sum.states = {{worker::instance_state::running, 0}};
+    sum.gauges.clear();
   }
   auto previous = std::exchange(counted_, {});
   for (const auto& now : instances) {
@@ -56,6 +57,8 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
     sum.state_lost += now.is_state_lost;
     sum.waiting += now.needs_operator;
     ++sum.states[now.state];
+    for (const auto& [name, value] : now.gauges)
+      sum.gauges[name] += value;
     counted_[{now.actor, now.instance}] = now;
   }
 }
@@ -106,12 +109,16 @@ void actor_metrics::collect(metrics::sink& to) const {
            &totals::input_gaps);
   by_actor("troupe_placed_actor_state_lost", kind::gauge, "Instances on this node whose state is lost.",
            &totals::state_lost);
-  by_actor("troupe_placed_actor_waiting", kind::gauge, "Instances on this node that wait for a missing topic or node.",
-           &totals::waiting);
+  by_actor("troupe_placed_actor_waiting", kind::gauge,
+           "Instances on this node that wait for a topic, a node or an operator.", &totals::waiting);
   if (to.family("troupe_placed_actor_instances", kind::gauge, "Instances on this node, by state."))
     for (const auto& [actor, sum] : actors_)
       for (auto [state, count] : sum.states)
         to.sample({{"actor", actor}, {"state", worker::name(state)}}, static_cast<double>(count));
+  if (to.family("troupe_placed_actor_gauge", kind::gauge, "What the instances on this node report, summed by name."))
+    for (const auto& [actor, sum] : actors_)
+      for (const auto& [name, value] : sum.gauges)
+        to.sample({{"actor", actor}, {"name", name}}, static_cast<double>(value));
 }
 
 } // namespace troupe::monitoring

@@ -37,6 +37,7 @@ private:
     std::uint64_t dropped_late_records = 0;
     std::uint64_t expired_calls = 0;
     std::map<worker::instance_state, std::size_t> states{};
+    std::map<std::string, std::int64_t> gauges{};
   };
 
   mutable std::mutex mutex_;

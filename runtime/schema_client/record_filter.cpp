@@ -233,11 +233,31 @@ std::vector<field_path> field_condition::fields() const {
   return found;
 }
 
+std::optional<std::string_view> header_name_of(const field_path& field) {
+  constexpr std::string_view prefix = "header.";
+  if (!field.name.starts_with(prefix))
+    return std::nullopt;
+  return std::string_view{field.name}.substr(prefix.size());
+}
+
+schema::json::value header_document(const field_path& field, std::string_view value) {
+  auto document = json_node(schema::json::kind::object);
+  document.items.push_back(json_node(schema::json::kind::string, value, field.steps));
+  document.index_members();
+  return document;
+}
+
 bool meets_all(const std::vector<field_condition>& conditions, std::optional<std::string_view> key,
-               std::optional<std::string_view> value) {
+               std::optional<std::string_view> value, const header_lookup& header) {
+  schema::json::value found_header;
   std::optional<schema::json::value> parsed_key;
   std::optional<schema::json::value> parsed_value;
   auto document_with = [&](const field_path& field) -> const schema::json::value& {
+    const auto name = header_name_of(field);
+    if (const auto text = name && header ? header(*name) : std::nullopt) {
+      found_header = header_document(field, *text);
+      return found_header;
+    }
     auto& document = field.is_on_key ? parsed_key : parsed_value;
     return document ? *document : document.emplace(document_of(field.is_on_key ? key : value));
   };

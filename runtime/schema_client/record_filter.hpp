@@ -10,10 +10,12 @@
 //
 // A word joins only complete comparisons, so `genre=rock and roll` is one. `&&` and `||` are other spellings.
 // Where a path meets an array without selecting an element, any element may match. A missing field equals null.
+// `header.NAME` is the record's header of that name. If it has none, the path leads into the value like any other.
 #pragma once
 
 #include "runtime/schema_client/field_path.hpp"
 
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -59,8 +61,27 @@ bool is_number_text(const std::string& text);
 /// Of two such texts. Integers are compared exactly, whatever their size.
 std::partial_ordering compare_numbers(const std::string& a, const std::string& b);
 
+/// NAME, if the field was written as `header.NAME`.
+std::optional<std::string_view> header_name_of(const field_path& field);
+/// A document in which such a field has this value.
+schema::json::value header_document(const field_path& field, std::string_view value);
+
+/// The value of the record's last header with this name.
+using header_lookup = std::function<std::optional<std::string_view>(std::string_view name)>;
+
+/// For a range of headers whose `key` and optional `value` convert to views. It must outlive the result.
+header_lookup lookup_in(const auto& headers) {
+  return [&headers](std::string_view name) {
+    std::optional<std::string_view> last;
+    for (const auto& header : headers)
+      if (header.key == name)
+        last = header.value;
+    return last;
+  };
+}
+
 /// Whether all conditions hold. A key or value that is not JSON counts as one string.
 bool meets_all(const std::vector<field_condition>& conditions, std::optional<std::string_view> key,
-               std::optional<std::string_view> value);
+               std::optional<std::string_view> value, const header_lookup& header = {});
 
 } // namespace troupe::schema_client

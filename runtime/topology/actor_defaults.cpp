@@ -10,7 +10,7 @@ namespace {
 /// A transaction cannot take back a line in a file or a request to a service.
 bool has_results_in_topics(const metadata::actor_definition& actor, const handler_traits& traits) {
   const auto acts_outside = traits.writes_files || traits.posts_records;
-  return !acts_outside || !actor.outputs.empty();
+  return !acts_outside || !actor.outputs.empty() || traits.acts_exactly_once;
 }
 
 void default_guarantee(metadata::actor_definition& actor, const defaults_context& context) {

@@ -120,7 +120,8 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
 }
 
 std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& workers,
-                                        const metadata::actor_definition& actor, std::int64_t wall_ms) {
+                                        const metadata::actor_definition& actor, std::int64_t wall_ms,
+                                        const handler_traits& traits) {
   worker::instance_status sum;
   for (const auto& [number, one] : instances_of(actor.name, workers)) {
     const auto& status = one.status;
@@ -146,6 +147,12 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
     if (count > 0)
       warnings.push_back("actor " + actor.name + " " + what + " (" + std::to_string(count) + ")" + advice);
   };
+  if (actor.retiring)
+    warnings.push_back("actor " + actor.name + " handles nothing, because its deletion has begun; if that was "
+                       + "interrupted, run `troupe actor delete " + actor.name + "` or `troupe actor resume "
+                       + actor.name + "`");
+  if (actor.paused && !traits.pause_note.empty())
+    warnings.push_back("actor " + actor.name + ": " + std::string{traits.pause_note});
   if (!sum.problem.empty())
     warnings.push_back("actor " + actor.name + ": " + sum.problem);
   if (!sum.waits_for.empty())
@@ -163,6 +170,16 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
   if (actor.is_queue()) // the letters of other actors are counted in their topic, until they are replayed
     warn(sum.dead_letters, "has given up records of its queue", clearing);
   return warnings;
+}
+
+std::string actor_endpoint(const metadata::actor_definition& actor, const handler_traits& traits) {
+  const auto configs = masked_configs(actor);
+  std::vector<std::string> parts;
+  for (const auto option : traits.endpoint_options)
+    if (const auto found = configs.find(std::string{metadata::actor_option_prefix}.append(option));
+        found != configs.end())
+      parts.push_back(found->second);
+  return strings::join(parts, " ");
 }
 
 nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
@@ -204,6 +221,7 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                     {"watermark_ms", status.watermark_ms < 0 ? json() : json(status.watermark_ms)},
                     {"waits_for", awaited_by(status, lags && total_lag == 0)},
                     {"problem", status.problem},
+                    {"gauges", status.gauges},
                     {"open_calls", status.open_calls},
                     {"oldest_call_ms", status.open_calls == 0 ? json() : json(status.oldest_call_ms)},
                     {"call_error", status.call_error},

@@ -25,7 +25,11 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
 
 /// Sentences about actors that run, but drop records, have calls or keys that get nowhere, or work off a rescale.
 std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& workers,
-                                        const metadata::actor_definition& actor, std::int64_t wall_ms);
+                                        const metadata::actor_definition& actor, std::int64_t wall_ms,
+                                        const handler_traits& traits = {});
+
+/// What the actor reads or writes outside the cluster, without secrets. Empty if its type names nothing.
+std::string actor_endpoint(const metadata::actor_definition& actor, const handler_traits& traits);
 
 nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                                     const std::vector<worker::node_report>& workers,

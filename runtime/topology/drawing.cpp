@@ -1,6 +1,7 @@
 #include "runtime/topology/drawing.hpp"
 
 #include "runtime/base/text.hpp"
+#include "runtime/topology/actor_status.hpp"
 #include "runtime/topology/plan.hpp"
 
 #include <iomanip>
@@ -33,6 +34,9 @@ flow_graph graph_of(const desired_state& desired) {
   }
   for (auto& [name, actor] : desired.actors) {
     auto& note = graph["actor " + name].note = actor.type;
+    if (const auto traits = desired.traits.find(name); traits != desired.traits.end())
+      if (const auto endpoint = actor_endpoint(actor, traits->second); !endpoint.empty())
+        note += (actor.inputs.empty() ? " from " : " to ") + endpoint;
     if (actor.is_queue())
       note += ", queue, " + std::to_string(actor.instances) + (actor.instances == 1 ? " instance" : " instances");
     if (actor.guarantee.is_set() && actor.guarantee == metadata::actor_guarantee::at_least_once)

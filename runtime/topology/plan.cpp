@@ -20,6 +20,13 @@ namespace troupe::topology {
 
 namespace {
 
+std::vector<std::string> deletion_details(const handler_traits& traits) {
+  std::vector<std::string> details{"with its committed offsets"};
+  if (traits.retires && !traits.deletion_note.empty())
+    details.emplace_back(traits.deletion_note);
+  return details;
+}
+
 std::string rescale_advice(const std::string& actor, const handler_traits& traits) {
   return worker::may_store_by_key(traits) ? "; if it has any, it stops until `troupe actor rescale " + actor + "`" : "";
 }
@@ -471,7 +478,8 @@ plan make_plan(const desired_state& desired, const cluster_state& actual, plan_s
     for (auto& [name, actor] : actual.actors)
       if (desired.dropped_actors.contains(name) && !is_former_name(desired, name))
         made.changes.push_back(
-            {{change_action::remove, "actor", name, {"with its committed offsets"}, true}, delete_actor{}});
+            {{change_action::remove, "actor", name, deletion_details(traits_of(actual.traits, name)), true},
+             delete_actor{}});
     for (auto& name : dropped)
       made.changes.push_back({{change_action::remove, "topic", name, {}, true}, delete_topic{}});
   }

@@ -93,9 +93,10 @@ bool record_matcher::matches(const client::received_record& record) {
   auto in_header = [&](const record::header_view& header) {
     return found_in("headers", header.key) || found_in("headers", header.value);
   };
+  const auto headers = record.headers();
   return (pattern_->pattern().empty() || found_in("key", key) || found_in("value", value)
-          || std::ranges::any_of(record.headers(), in_header))
-         && schema_client::meets_all(conditions_, key, value);
+          || std::ranges::any_of(headers, in_header))
+         && schema_client::meets_all(conditions_, key, value, schema_client::lookup_in(headers));
 }
 
 void record_matcher::annotate(const client::received_record& record, shown_record& shown) {

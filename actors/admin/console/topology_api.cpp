@@ -57,8 +57,9 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
               {"paused", actor.paused},
               {"is_queue", actor.is_queue()},
               {"windows_show_results", traits.windows_show_results},
+              {"endpoint", topology::actor_endpoint(actor, traits)},
               {"problems", problems},
-              {"warnings", topology::actor_warnings(workers, actor, admin_requests::wall_ms_of(call.admin))}});
+              {"warnings", topology::actor_warnings(workers, actor, admin_requests::wall_ms_of(call.admin), traits)}});
   return out;
 }
 

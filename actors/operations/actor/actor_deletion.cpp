@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor/actor_retirement.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/permission_check.hpp"
@@ -31,6 +32,25 @@ result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan
         return fail(errc::in_use, "actor '" + name + "' uses topic '" + topic
                                       + "': change or delete that actor first, or keep the state");
   return {};
+}
+
+result<void> delete_with_state(admin_client& admin, const actor_deletion& plan) {
+  const auto& name = plan.actor.name;
+  auto delete_topics = [&]() -> result<void> {
+    for (const auto& topic : plan.topics)
+      if (auto deleted = admin.delete_topic(topic); !deleted && deleted.error() != errc::unknown_topic_or_partition)
+        return deleted;
+    return {};
+  };
+  if (auto paused = admin_requests::control_actor(admin, name, admin_requests::actor_control::pause); !paused)
+    return paused;
+  return admin_requests::while_stopped(admin, name, delete_topics)
+      .and_then([&] { return delete_actor_and_offsets(admin, name); })
+      .map_error([&](const error& why) {
+        const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
+        const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
+        return error{why.code, cause + "; the actor stays paused, so run the command again"};
+      });
 }
 
 } // namespace
@@ -67,28 +87,16 @@ result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& p
   return check_may_alter_cluster(admin).and_then([&] { return check_permissions(admin, needed); });
 }
 
-result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan) {
-  const auto& name = plan.actor.name;
-  if (!plan.deletes_state)
-    return admin_requests::delete_actor_definition(admin, name);
+result<std::string> run_actor_deletion(admin_client& admin, const actor_deletion& plan) {
   // A denial halfway would leave offsets without their state.
-  if (auto allowed = check_may_delete_actor(admin, plan); !allowed)
-    return allowed;
-  auto delete_topics = [&]() -> result<void> {
-    for (const auto& topic : plan.topics)
-      if (auto deleted = admin.delete_topic(topic); !deleted && deleted.error() != errc::unknown_topic_or_partition)
-        return deleted;
-    return {};
-  };
-  if (auto paused = admin_requests::control_actor(admin, name, admin_requests::actor_control::pause); !paused)
-    return paused;
-  return admin_requests::while_stopped(admin, name, delete_topics)
-      .and_then([&] { return delete_actor_and_offsets(admin, name); })
-      .map_error([&](const error& why) {
-        const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
-        const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
-        return error{why.code, cause + "; the actor stays paused, so run the command again"};
-      });
+  if (auto allowed = plan.deletes_state ? check_may_delete_actor(admin, plan) : result<void>{}; !allowed)
+    return fail(std::move(allowed));
+  const auto retired = retire_actor(admin, plan.actor.name);
+  if (!retired && !plan.is_forced)
+    return fail(retired.error().code, retired.error().detail + forced_deletion_hint(plan.actor.name));
+  const auto deleted = plan.deletes_state ? delete_with_state(admin, plan)
+                                          : admin_requests::delete_actor_definition(admin, plan.actor.name);
+  return deleted.map([&] { return retired ? std::string{} : retired.error().detail; });
 }
 
 result<void> delete_actor_and_offsets(admin_client& admin, const std::string& name) {

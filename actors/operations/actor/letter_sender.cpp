@@ -27,8 +27,15 @@ struct letter_selection {
   bool matches(const letter_copy& copy) const {
     const auto& record = copy.record;
     auto view = [](const std::optional<bytes>& data) { return data ? std::optional{data->view()} : std::nullopt; };
+    auto header = [&](std::string_view name) {
+      std::optional<std::string_view> last;
+      for (const auto& one : record.headers)
+        if (one.key == name)
+          last = view(one.value);
+      return last;
+    };
     return (!copy.timer_instance || *copy.timer_instance < timer_instances) && (!key || view(record.key) == key)
-           && schema_client::meets_all(conditions, view(record.key), view(record.value));
+           && schema_client::meets_all(conditions, view(record.key), view(record.value), header);
   }
 };
 

@@ -26,6 +26,8 @@ constexpr reported_flag reported_flags[] = {
     {"delays_records", &handler_traits::delays_records},
     {"sends_as_calls_end", &handler_traits::sends_as_calls_end},
     {"is_self_contained", &handler_traits::is_self_contained},
+    {"acts_exactly_once", &handler_traits::acts_exactly_once},
+    {"retires", &handler_traits::retires},
 };
 
 } // namespace

@@ -74,6 +74,7 @@ watermark& call_state::event_time() { return time_->event_time; }
 
 void call_state::end_call() {
   record = nullptr;
+  stored_record = nullptr;
   record_time_ms.reset();
   timer_due_ms.reset();
   key.reset();
@@ -83,6 +84,7 @@ void call_state::end_call() {
   reply.clear();
   has_replied = false;
   is_migrating = false;
+  follows_commit = false;
   is_replay = false;
   lateness.reset();
   deletes_entity = false;

@@ -138,6 +138,7 @@ struct call_progress {
 /// The members of call_state that last for one call of the handler. accept() and roll_back() end it.
 struct current_call {
   const message* record = nullptr;                 ///< null in a timer, a window or a hook
+  const message* stored_record = nullptr;          ///< that record as its topic has it
   bool has_come_back = false;                      ///< the record is of the repartition topic
   bool is_from_replay_topic = false;               ///< likewise
   std::optional<std::int64_t> record_time_ms;      ///< the event time of the record, window or event timer
@@ -145,6 +146,7 @@ struct current_call {
   std::optional<std::string_view> key;             ///< of the record, timer or window
   std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
   bool is_migrating = false;
+  bool follows_commit = false; ///< it is committed(), which may not send
   bool deletes_entity = false;
 
   // Its caller; see request_calls.hpp.
@@ -174,7 +176,8 @@ struct current_step {
   std::uint64_t late_records = 0;
   diagnostic warning;                 ///< for the log and the status
   std::optional<std::string> problem; ///< by context::report_problem()
-  bool has_new_replies = false;       ///< a caller waits for the next commit
+  bool has_new_gauges = false;
+  bool has_new_replies = false; ///< a caller waits for the next commit
   bool wants_stop = false;
 };
 
@@ -222,12 +225,13 @@ public:
   std::deque<std::string> delivered_replies; ///< the ids of those that a caller has read, the oldest first
 
   // The handler.
-  std::shared_ptr<const handler_type> type; ///< null in a test_handler, where no task runs
-  bool takes_timers = false;                ///< it has expired()
-  bool takes_windows = false;               ///< it has closed()
-  bool sends_replies_to_outputs = false;    ///< it sends the same value to all outputs if there is no reply-to header
-  timer_queue timers;                       ///< those in memory, which end with it
-  std::shared_ptr<void> caller;             ///< behind actor_calls
+  std::shared_ptr<const handler_type> type;   ///< null in a test_handler, where no task runs
+  bool takes_timers = false;                  ///< it has expired()
+  bool takes_windows = false;                 ///< it has closed()
+  bool sends_replies_to_outputs = false;      ///< it sends the same value to all outputs if there is no reply-to header
+  timer_queue timers;                         ///< those in memory, which end with it
+  std::map<std::string, std::int64_t> gauges; ///< by context::report_gauge(); they end with it
+  std::shared_ptr<void> caller;               ///< behind actor_calls
 
   // Durable calls.
   call_id_source call_ids{0};

@@ -1,5 +1,6 @@
 // The out-of-line parts of the headers that handlers use.
 #include "actors/worker/handler/caf_turn.hpp"
+#include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/instance_time.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -7,6 +8,7 @@
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/failures/incarnations.hpp"
+#include "runtime/worker/state/run_id.hpp"
 
 #include <troupe/application.hpp>
 
@@ -20,6 +22,8 @@ namespace {
 
 constexpr std::size_t quoted_data_max_bytes = 40;
 constexpr std::size_t problem_max_bytes = 1'000;
+constexpr std::size_t gauges_max = 16;
+constexpr std::size_t gauge_name_max_bytes = 64;
 constexpr std::string_view tracestate_header = "tracestate";
 
 /// Only in a catch block.
@@ -67,7 +71,21 @@ template <class Exception = std::logic_error>
   throw Exception{why};
 }
 
+void require_right_to_send(worker::call_state& state) {
+  if (state.follows_commit)
+    worker::throw_instance_fault<std::logic_error>(state.stores, "committed() may not send: use flush() or a timer");
+}
+
+void require_dead_letter_topic(worker::call_state& state, std::string_view error) {
+  require_right_to_send(state);
+  if (!state.settings.definition.dead_letter_topic.empty())
+    return;
+  const std::string need = "the actor needs a dead_letter_topic for a record that has failed";
+  reject_quoting(state, need, need + ": " + printable(error));
+}
+
 void require_output(worker::call_state& state, std::string_view topic) {
+  require_right_to_send(state);
   const auto& outputs = state.settings.definition.outputs;
   if (outputs.empty()) {
     if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
@@ -287,10 +305,7 @@ bool context::has_dead_letter_topic() const { return !state_->settings.definitio
 void context::dead_letter(const outgoing_message& record, std::string_view error, std::string_view origin_topic) {
   require_turn();
   const auto& actor = state_->settings.definition;
-  if (!has_dead_letter_topic()) {
-    const std::string need = "the actor needs a dead_letter_topic for a record that has failed";
-    reject_quoting(*state_, need, need + ": " + printable(error));
-  }
+  require_dead_letter_topic(*state_, error);
   if (origin_topic.empty() && !actor.inputs.empty())
     origin_topic = actor.inputs.front();
   outgoing_message letter{record.key, record.value, record.headers};
@@ -303,6 +318,12 @@ void context::dead_letter(const outgoing_message& record, std::string_view error
   if (actor.incarnation != worker::unrecorded_incarnation)
     letter.headers.push_back({worker::incarnation_header, incarnation});
   state_->outputs.add_own_letter(actor.dead_letter_topic, worker::to_record(letter));
+}
+
+void context::dead_letter(const message& record, std::string_view error) {
+  require_turn();
+  require_dead_letter_topic(*state_, error);
+  worker::send_own_letter(*state_, record, std::string{error});
 }
 
 std::string context::input_of(std::string_view actor) const {
@@ -365,12 +386,29 @@ const message& context::input() const {
   return *state_->record;
 }
 
+const message& context::stored_input() const {
+  const auto& handled = input();
+  return state_->stored_record != nullptr ? *state_->stored_record : handled;
+}
+
 void context::log(std::string_view text) const { write_log(*state_, turn_.get(), spdlog::level::info, text); }
 void context::warn(std::string_view text) const { write_log(*state_, turn_.get(), spdlog::level::warn, text); }
 
 void context::report_problem(std::string_view text) {
   require_turn();
   state_->problem = printable(text.substr(0, problem_max_bytes));
+}
+
+void context::report_gauge(std::string_view name, std::int64_t value) {
+  require_turn();
+  if (name.empty() || name.size() > gauge_name_max_bytes
+      || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != name.npos)
+    detail::reject_use(*this, "the name of a gauge must have 1 to 64 lower-case letters, digits or underscores");
+  const std::string key{name};
+  if (state_->gauges.size() == gauges_max && !state_->gauges.contains(key))
+    detail::reject_use(*this, "an instance may have at most " + std::to_string(gauges_max) + " gauges");
+  state_->gauges[key] = value;
+  state_->has_new_gauges = true;
 }
 
 void detail::reject_message_type(const message& input, std::initializer_list<std::string_view> known) {
@@ -428,6 +466,13 @@ std::int64_t context::now() const { return state_->wall_ms(); }
 
 const std::string& context::name() const { return state_->settings.definition.name; }
 std::int32_t context::instance() const { return state_->settings.instance; }
+std::string context::run_id() const {
+  require_stores();
+  auto id = worker::find_run_id(state_->stores);
+  if (!id)
+    detail::reject_use(*this, "run_id() needs `static constexpr bool acts_exactly_once = true` in the handler");
+  return std::move(*id);
+}
 bool context::is_exactly_once() const {
   return state_->settings.definition.guarantee == metadata::actor_guarantee::exactly_once;
 }

@@ -136,6 +136,11 @@ bool give_up(call_state& state, const due_row& due, const failed_record& failure
   return send_letter(state, letter_of(state, due), failure);
 }
 
+void send_own_letter(call_state& state, const message& input, std::string error) {
+  state.outputs.add_own_letter(state.settings.definition.dead_letter_topic,
+                               finished_letter(state, letter_of(state, input), {1, std::move(error)}));
+}
+
 void keep_late_record(call_state& state, const message& input, std::string error) {
   require_failed_topic(state.settings);
   const auto is_for_row = state.progress.timer != 0;

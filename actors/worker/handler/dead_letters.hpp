@@ -9,6 +9,9 @@ namespace troupe::worker {
 bool give_up(call_state& state, const message& input, const failed_record& failure);
 bool give_up(call_state& state, const due_row& due, const failed_record& failure);
 
+/// For context::dead_letter(). The actor must have a dead-letter topic.
+void send_own_letter(call_state& state, const message& input, std::string error);
+
 /// For a record that the handler has found late. Throws retry_later while its letter cannot be written.
 void keep_late_record(call_state& state, const message& input, std::string error);
 /// Before the call for a record is accepted. `read` is that record as its topic has it.

@@ -11,6 +11,7 @@
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/memory/free_memory.hpp"
+#include "runtime/worker/state/run_id.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/invariants.hpp"
 
@@ -110,7 +111,7 @@ private:
   /// An error of start() cannot quote a record if the instance has none within reach. It then tells every operator of a
   /// wrong option or a missing file.
   diagnostic handler_error(std::string summary, std::string text) const {
-    const auto has_stored_records = state_.stores.size_bytes() > 0 || !state_.settings.definition.tables.empty();
+    const auto has_stored_records = has_handler_state(state_.stores) || !state_.settings.definition.tables.empty();
     if (step_.request.what == step_kind::start && !has_stored_records)
       return {std::move(text)};
     return state_.quoting(std::move(summary), std::move(text));
@@ -120,6 +121,8 @@ private:
     if (const auto* undecodable = dynamic_cast<const decode_error*>(&thrown);
         undecodable != nullptr && !undecodable->expected().empty())
       return handler_error("cannot decode it as " + undecodable->expected(), thrown.what());
+    if (dynamic_cast<const outage*>(&thrown) != nullptr)
+      return thrown.what();
     const auto is_retry = dynamic_cast<const retry_later*>(&thrown) != nullptr;
     return handler_error(is_retry ? "the handler has asked for a retry" : handler_failed, thrown.what());
   }
@@ -184,6 +187,11 @@ private:
       return fire_timers();
     case flush:
       return call([this] { handler_->flush(context_); });
+    case committed:
+      tell_commit();
+      if (state_.settings.definition.retiring && !state_.wants_stop)
+        call([this] { retire(); });
+      return;
     case stop:
       tell_assignment();
       return destroy_handler();
@@ -205,11 +213,19 @@ private:
       handler_ = adapter;
     }
     step_.result.has_flush = handler_->has_flush();
+    step_.result.has_committed = handler_->has_committed();
     adopt(actor_ != nullptr);
     migrate();
+    if (state_.settings.definition.retiring)
+      return retire();
     handler_->start(context_);
     if (settings_.prepared)
       settings_.prepared->attach(as_callee());
+  }
+
+  void retire() {
+    step_.result.is_retired = handler_->retire(context_);
+    state_.wants_stop = step_.result.is_retired;
   }
 
   /// A call of its own, so that a start() that fails does not repeat it.
@@ -220,7 +236,7 @@ private:
     const auto from = state_version(state_.stores, version).value(); // the instance has checked it
     if (from == version)
       return;
-    const auto has_state = state_.stores.size_bytes() > 0;
+    const auto has_state = has_handler_state(state_.stores);
     migration_ = "from version " + std::to_string(from) + " to " + std::to_string(version);
     if (auto stored = set_state_version(state_.stores, version); !stored)
       throw std::length_error{stored.error().detail};
@@ -240,6 +256,7 @@ private:
     }
     if (!is_awaited())
       state_.timers = {}; // they may refer to the handler
+    state_.gauges.clear();
     actor_ = nullptr;
     handler_.reset();
   }
@@ -248,10 +265,18 @@ private:
   void on_retry(const retry_later& thrown) {
     if (state_.progress.timer != 0)
       return due_.postpone(thrown, step_);
-    if (!step_.cursor)
-      return on_failure({.error = error_of(thrown), .is_instance_fault = true});
-    step_.result.retry = {error_of(thrown), thrown.delay().count()};
-    state_.roll_back();
+    const auto is_outage = dynamic_cast<const outage*>(&thrown) != nullptr;
+    const auto awaits_operator = dynamic_cast<const needs_operator*>(&thrown) != nullptr;
+    if (step_.cursor) {
+      step_.result.retry = {error_of(thrown), thrown.delay().count(), awaits_operator};
+      return state_.roll_back();
+    }
+    if (is_outage) // a stop is shown as the last error
+      context_.report_problem(awaits_operator ? "" : error_of(thrown).summary());
+    on_failure({.error = error_of(thrown),
+                .is_instance_fault = true,
+                .is_outage = is_outage,
+                .needs_operator = awaits_operator});
   }
 
   /// A message waits for a program that knows its type, if another node has one or has stored it as a result.

@@ -71,6 +71,13 @@ void record_steps::fire_timers() {
   }
 }
 
+void record_steps::tell_commit() {
+  call([this] {
+    state_.follows_commit = true;
+    handler_->committed(context_);
+  });
+}
+
 void record_steps::handle_records() {
   step_.cursor->use_schemas(state_.settings.schemas);
   while ((step_.result.handled == 0 || !should_yield()) && find_record()) {
@@ -129,6 +136,7 @@ bool record_steps::take(const message& input) {
 /// The handler gets only a fresh one. After a conflicting one, no record is current.
 request_kind record_steps::begin_record(const message& input, event_instant time) {
   state_.record = &input;
+  state_.stored_record = &step_.cursor->current();
   state_.is_replay = arrival_ == arrival::replayed_record;
   state_.record_time_ms = time.value();
   state_.key = input.has_key() ? std::optional{input.key()} : std::nullopt;

@@ -23,6 +23,7 @@ protected:
   // Each carries out `step_` or a part of it. After an exception, the caller rolls the call back.
   void handle_records();
   void fire_timers();
+  void tell_commit();
   /// Throws only retry_later: any other failure happens again at the record's turn.
   void read_times();
   template <class F>

@@ -162,6 +162,8 @@ bool handler_slot::step_returned(handler_step& step) {
     settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
   if (const auto problem = std::exchange(state_->problem, {}); problem || step.request.what == step_kind::start)
     settings_.history->status->update([&](instance_status& status) { status.problem = problem.value_or(""); });
+  if (std::exchange(state_->has_new_gauges, false) || step.request.what == step_kind::start)
+    settings_.history->status->update([this](instance_status& status) { status.gauges = state_->gauges; });
   auto& tables = state_->time().tables;
   step.result.verdict = state_->verdict;
   step.result.manual_commits = std::exchange(state_->manual_commits, {});

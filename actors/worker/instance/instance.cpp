@@ -17,6 +17,7 @@
 #include "runtime/worker/instance/instance_offsets.hpp"
 #include "runtime/worker/instance/restore_progress.hpp"
 #include "runtime/worker/instance/stream_machine.hpp"
+#include "runtime/worker/state/run_id.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/invariants.hpp"
 
@@ -272,7 +273,8 @@ private:
     if (auto divided = check_stored_homes(settings_, state().stores); !divided)
       return quit(divided.error().detail);
     using enum restore_progress::mismatch;
-    const auto mismatch = actor_.definition.inputs.empty() ? none : restore_->compare(state().stores.size_bytes() > 0);
+    const auto mismatch =
+        actor_.definition.inputs.empty() ? none : restore_->compare(has_handler_state(state().stores));
     if (mismatch == no_offsets && !actor_.node) // only the offsets of a job expire
       return check_input_is_new(self_, settings_, restore_->last_change().value_or(wall_instant{actor_.wall_ms()}),
                                 [this](const auto& checked) {
@@ -299,7 +301,11 @@ private:
     const auto& seed = actor_.cluster->seed;
     const auto run = (static_cast<std::uint64_t>(actor_.wall_ms()) << 20) + self_->id();
     state().call_ids = random_source{seed ? *seed ^ random_source{run}.next() : system_seed()};
-    tasks_.restore(state().stores);
+    if (actor_.type.traits().acts_exactly_once)
+      if (const auto stored = ensure_run_id(state().stores, state().call_ids.next()); !stored)
+        return fail_in_state(stored.error());
+    if (!actor_.definition.retiring)
+      tasks_.restore(state().stores);
     start_processing();
   }
 
@@ -398,8 +404,8 @@ private:
       driver_.start(children_.adopt(supervision::tree::actor_client, *outputs));
     else
       return quit(outputs.error().message());
-    if (actor_.definition.inputs.empty())
-      return;
+    if (actor_.definition.inputs.empty() || actor_.definition.retiring)
+      return advance();
     machine_.assign(settings_.partitions, false);
     advance();
     std::vector<client::assignment> inputs;

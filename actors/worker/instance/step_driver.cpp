@@ -20,7 +20,9 @@ step_settings step_settings_of(const handler_settings& handler) {
           .commit_interval_ms = definition.is_queue() ? 0 : definition.commit_interval_ms,
           .has_dead_letter_topic = !definition.dead_letter_topic.empty(),
           .concurrency = handler.has_own_thread ? static_cast<std::size_t>(handler.type.traits().concurrency) : 0,
-          .commits_when_idle = !definition.is_queue() && !definition.has_commit_interval()};
+          .commits_when_idle = !definition.is_queue() && !definition.has_commit_interval(),
+          .commits_before_start = handler.type.traits().acts_exactly_once,
+          .is_retiring = definition.retiring};
 }
 
 client::producer_options step_producer_options() {

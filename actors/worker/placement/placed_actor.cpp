@@ -282,9 +282,10 @@ private:
 
   void add_instance(std::int32_t number, client::partition_set partitions) {
     const auto& definition = actor_->definition;
-    auto history = make_history(
-        definition,
-        actor_->statuses->add({.actor = definition.name, .instance = number, .version = actor_->version()}));
+    instance_status status{.actor = definition.name, .instance = number, .version = actor_->version()};
+    if (definition.retiring)
+      status.retiring_epoch = definition.restart_epoch;
+    auto history = make_history(definition, actor_->statuses->add(std::move(status)));
     auto& one = instances_[number] = {std::move(partitions), topics_.changelog_id(), history};
     one.tables = tables_.tables();
     one.homes = topics_.homes();
@@ -458,6 +459,8 @@ caf::actor spawn_placed_actor(placed_settings settings, std::function<void(const
   settings.type = settings.type.for_options(settings.definition.options);
   if (!settings.backends) // a job has no disk
     settings.definition.store = metadata::actor_store::memory;
+  if (settings.type.traits().acts_exactly_once && !settings.definition.is_queue())
+    settings.definition.guarantee = metadata::actor_guarantee::exactly_once;
   if (settings.repartitions()) {
     settings.definition.inputs.push_back(metadata::repartition_topic(settings.definition.name));
     settings.definition.guarantee = metadata::actor_guarantee::exactly_once; // or a store could count a record twice

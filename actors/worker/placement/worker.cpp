@@ -181,7 +181,7 @@ private:
 
   void host(hosted_actor& one) {
     const auto& actor = one.definition.name;
-    if (one.definition.paused) {
+    if (one.definition.paused && !one.definition.retiring) {
       one.status = statuses_->add({actor, no_instance, instance_state::paused});
       return;
     }

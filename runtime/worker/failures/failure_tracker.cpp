@@ -11,6 +11,8 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::size_t handler_error_max_bytes = 500;
+/// It may include the statements that end the outage.
+constexpr std::size_t outage_text_max_bytes = 1'000;
 /// Nothing says when a timer has succeeded, so the counts are dropped once there are this many.
 constexpr std::size_t failed_timers_max = 1'000;
 
@@ -18,7 +20,7 @@ constexpr std::size_t failed_timers_max = 1'000;
 
 diagnostic handler_failure::describe() const {
   const auto place = input ? input->to_string() + " offset " + std::to_string(record_offset) + ": " : "";
-  return place + error.shortened(handler_error_max_bytes);
+  return place + error.shortened(is_outage ? outage_text_max_bytes : handler_error_max_bytes);
 }
 
 failed_record* failure_tracker::find_or_add(const handler_failure& failure) {
@@ -34,7 +36,7 @@ failed_record* failure_tracker::find_or_add(const handler_failure& failure) {
 
 std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failure, std::int64_t now_ms) {
   if (now_ms - restarted_ms_ >= restart_backoff::well_after_ms)
-    other_failures_ = 0;
+    other_failures_ = outages_ = 0;
   std::int64_t in_a_row = 0;
   if (failure.input && policy_.is_queue && failure.is_undecodable && !failure.is_instance_fault)
     return 0;
@@ -49,10 +51,12 @@ std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failu
         max_attempts > 0 && !failure.is_instance_fault && (failure.is_undecodable || record.attempts >= max_attempts);
     if (record.is_dead_letter)
       return 0;
-  } else {
+  } else if (!failure.is_outage) {
     in_a_row = ++other_failures_;
   }
-  if (policy_.max_restarts >= 0 && in_a_row > policy_.max_restarts)
+  if (failure.is_outage)
+    in_a_row = ++outages_;
+  else if (policy_.max_restarts >= 0 && in_a_row > policy_.max_restarts)
     return std::nullopt;
   restarted_ms_ = now_ms + backoff_ms(in_a_row);
   return restarted_ms_ - now_ms;

@@ -30,6 +30,8 @@ struct handler_failure {
   std::optional<std::size_t> full_at_bytes{}; ///< the size of the stores, if they had no room
   std::uint64_t timer = 0;                    ///< the id of a stored timer or window, or 0
   bool is_ask = false;
+  bool is_outage = false;      ///< of another system, so it does not count against max_restarts
+  bool needs_operator = false; ///< to end that outage
 
   /// One printable line of bounded length.
   diagnostic describe() const;
@@ -77,6 +79,7 @@ private:
   failed_timers timers_;
   bool forgets_dead_timers_ = false;
   std::int64_t other_failures_ = 0;
+  std::int64_t outages_ = 0;
   std::int64_t restarted_ms_ = 0;
 };
 

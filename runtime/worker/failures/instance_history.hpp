@@ -27,6 +27,7 @@ struct instance_history {
   failure_tracker failures;
   crash_tracker crashes;
   bool has_loaded_crashes = false;
+  bool awaits_remedy = false;                         ///< the status shows that the handler has thrown needs_operator
   std::vector<std::weak_ptr<const void>> stuck_calls; ///< each expires when its call returns
   std::int64_t restart_delay_ms = 0;
   std::string exit_reason;                  ///< of an instance that terminated by itself

@@ -31,9 +31,10 @@ constexpr std::int64_t step_slices_max = 1'024;
 struct retry_request {
   diagnostic why;
   std::int64_t delay_ms = 0;
+  bool needs_operator = false;
 };
 
-enum class step_kind : std::uint8_t { start, assignment, records, timers, flush, stop, times };
+enum class step_kind : std::uint8_t { start, assignment, records, timers, flush, committed, stop, times };
 
 /// What the step machine asks for. Nothing changes it during the step.
 struct step_request {
@@ -65,6 +66,8 @@ struct step_result {
   // --- what its calls have done, by the handler's thread ---
 
   bool has_flush = false;                            ///< start: the handler has flush()
+  bool has_committed = false;                        ///< start: the handler has committed()
+  bool is_retired = false;                           ///< retire() has returned true
   start_offsets starts{};                            ///< assignment: returned by assigned()
   std::vector<std::optional<event_instant>> times{}; ///< times: time_of() for the first records
   std::uint64_t handled = 0;

@@ -13,6 +13,9 @@ constexpr std::int64_t trial_poll_ms = 100;
 constexpr std::int64_t read_patience_ms = 10;
 /// Under load, the commits of an instance that has run out of input take at most a tenth of its time.
 constexpr std::int64_t rest_per_commit_max = 9;
+/// A handler that has needed an operator counts as healthy once it has run for this long. It may not meet the cause in
+/// start(), and the status must not change with each attempt.
+constexpr std::int64_t remedy_probation_ms = 2'000;
 
 } // namespace
 
@@ -47,7 +50,12 @@ void step_machine::decide() {
   if (rejection_ && !is_busy_ && seen_.is_writer_idle)
     return fail_handler(*std::exchange(rejection_, {}), failure_cause::output, true);
   review();
-  if (is_busy_ || rejection_ || before_step())
+  watch_remedy();
+  if (is_busy_ || rejection_)
+    return;
+  if (std::exchange(must_tell_commit_, false))
+    return run({step_kind::committed});
+  if (before_step())
     return;
   // Callers share a commit, so the records that have already arrived go first.
   const auto has_callers = has_readers_ || has_replies_;
@@ -67,7 +75,7 @@ void step_machine::decide() {
 }
 
 void step_machine::run_next() {
-  if (has_started_ ? run_assignment() : run_start())
+  if (has_started_ ? settings_.is_retiring || run_assignment() : run_start())
     return;
   if (seen_.is_writer_backed_up || (!timers_had_turn_ && run_timers()))
     return;
@@ -96,7 +104,7 @@ void step_machine::wake_at(std::optional<steady_instant> at) { deadline_ = earli
 void step_machine::run(step_request request, std::optional<batch_cursor> cursor) {
   CHECK_INSTANCE(!is_busy_ && !is_committing_, "at most one step or commit is in flight");
   last_step_ = request.what;
-  if (request.what != step_kind::flush)
+  if (request.what != step_kind::flush && request.what != step_kind::committed)
     timers_had_turn_ = request.what == step_kind::timers;
   request.dead_timers = history_.failures.dead_timers();
   request.dead_timers.merge(history_.crashes.dead_timers());
@@ -125,12 +133,14 @@ void step_machine::returned(handler_step step, steady_instant now) {
   if (step.request.what == start) {
     has_started_ = true;
     has_flush_ = step.result.has_flush;
+    follows_commits_ = step.result.has_committed || settings_.is_retiring;
     history_.status->set_state(instance_state::running);
   }
   work_ += static_cast<std::int64_t>(
       step.result.handled + (step.result.has_outputs || step.result.has_store_changes ? step.result.timers_fired : 0));
   has_replies_ |= step.result.has_replies;
-  needs_flush_ = has_flush_ && step.request.what != flush;
+  const auto may_have_work = step.request.what == step_kind::committed ? has_uncommitted() : step.request.what != flush;
+  needs_flush_ = has_flush_ && may_have_work;
   if (step.result.has_outputs)
     emit(effect::write_outputs{std::move(*source)});
   if (step.result.handled > 0 && step.request.is_forwarding == is_retrying_forward_)
@@ -151,6 +161,22 @@ void step_machine::back_off(const handler_step& step) {
   const handler_failure why{"retrying later: " + step.result.retry->why, step.cursor->input(),
                             step.cursor->position().next.value()};
   history_.status->update([&](instance_status& status) { set_last_error(status, why.describe()); });
+  show_need_of_operator(step.result.retry->needs_operator);
+}
+
+void step_machine::show_need_of_operator(bool is_needed) {
+  remedied_at_.reset();
+  if (std::exchange(history_.awaits_remedy, is_needed) != is_needed)
+    history_.status->update([is_needed](instance_status& status) { status.needs_operator = is_needed; });
+}
+
+void step_machine::watch_remedy() {
+  if (!history_.awaits_remedy || !has_started_ || is_retrying())
+    return;
+  remedied_at_ = remedied_at_.value_or(seen_.now + remedy_probation_ms);
+  if (is_reached(remedied_at_, seen_.now))
+    show_need_of_operator(false);
+  wake_at(remedied_at_);
 }
 
 // --- commits ---
@@ -208,6 +234,9 @@ void step_machine::committed() {
   CHECK_INSTANCE(is_committing_, "only a commit that was requested ends");
   is_committing_ = is_commit_due_ = has_replies_ = false;
   must_decide_again_ = true;
+  must_tell_commit_ = has_started_ && follows_commits_;
+  if (phase_ == phase::finishing) // a committed() that always changes a store would keep the instance from stopping
+    follows_commits_ = false;
   on_committed();
 }
 
@@ -233,12 +262,13 @@ void step_machine::fail_handler(const handler_failure& failure, failure_cause ca
     why = why + "; " + std::to_string(stuck_calls_max) + " calls still hold their threads: restart the process";
   }
   history_.note_failure(why, delay_ms);
+  show_need_of_operator(failure.needs_operator);
   auto can_continue = !lost_work || can_repeat();
   emit(effect::drop_handler{why.summary(), delay_ms && can_continue, lost_work});
   if (!delay_ms)
     enter(phase::finishing);
   on_failure(failure, cause, lost_work);
-  has_started_ = is_busy_ = needs_flush_ = false;
+  has_started_ = is_busy_ = needs_flush_ = must_tell_commit_ = false;
   if (can_continue)
     return;
   abandon();

@@ -1,6 +1,7 @@
 // Decides what a handler does next, and when its work is committed. Pure.
 //
-//     start -> records and timers in turn -> a commit is due -> flush -> all outputs are written -> commit -> ...
+//     start -> records and timers in turn -> a commit is due -> flush -> all outputs are written -> commit
+//           -> committed -> ...
 //
 // Events only change the state. After each, the actor calls advance() and carries out its effects until there are none.
 // At most one step or one commit is in flight, so a commit always covers whole calls, and only those whose outputs are
@@ -26,6 +27,8 @@ struct step_settings {
   bool has_dead_letter_topic = false;
   std::size_t concurrency = 0;    ///< 0: no effect::prepare
   bool commits_when_idle = false; ///< the interval is only an upper bound
+  bool commits_before_start = false;
+  bool is_retiring = false; ///< the handler gets no records and no timers
 };
 
 /// What the actor sees when it calls advance().
@@ -175,6 +178,8 @@ private:
   void note_commit_time();
   std::int64_t caller_patience_ms() const;
   void back_off(const handler_step& step);
+  void show_need_of_operator(bool is_needed);
+  void watch_remedy();
   void fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work);
   void stop();
 
@@ -192,6 +197,9 @@ private:
   bool is_busy_ = false;
   bool has_flush_ = false;
   bool needs_flush_ = false;
+  bool follows_commits_ = false; ///< it is told of the next commit
+  bool must_tell_commit_ = false;
+  std::optional<steady_instant> remedied_at_; ///< unless it throws before
   bool timers_had_turn_ = false;
   std::int64_t retries_ = 0; ///< in a row
   bool is_retrying_forward_ = false;

@@ -79,9 +79,7 @@ bool stream_machine::commit_first_position(const batch_cursor& cursor) {
     input_->queue().note_position(cursor);
   if (!has_uncommitted_)
     skip_flush();
-  has_uncommitted_ = true;
-  request_commit();
-  return checkpoint();
+  return commit_now();
 }
 
 void stream_machine::take_input_news() {
@@ -171,6 +169,9 @@ bool stream_machine::run_start() {
     if (commit_crash_marks())
       return true;
   }
+  if (settings().commits_before_start && !std::exchange(has_committed_for_start_, true))
+    return commit_now();
+  has_committed_for_start_ = false;
   run({step_kind::start});
   return true;
 }
@@ -306,6 +307,11 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   if (step.result.retry)
     show_blocked(record_id{step.cursor->input().topic, step.cursor->input().partition.value(),
                            step.cursor->position().next.value()});
+  if (settings().is_retiring && !step.result.failure && current_phase() == phase::running
+      && step.request.what != flush) { // retire() is called again after the commit
+    has_uncommitted_ = true;
+    request_commit();
+  }
   has_uncommitted_ |= step.result.has_outputs || step.result.has_store_changes || !step.result.manual_commits.empty();
   for (auto& [input, position] : step.result.manual_commits)
     manual_commits_[input] = std::move(position);
@@ -344,6 +350,12 @@ void stream_machine::commit() {
   emit(effect::commit{stream_.commits_manually ? std::exchange(manual_commits_, {}) : positions()});
 }
 
+bool stream_machine::commit_now() {
+  has_uncommitted_ = true;
+  request_commit();
+  return checkpoint();
+}
+
 void stream_machine::on_committed() {
   const auto& positions = input_->queue().positions();
   has_uncommitted_ = false;
@@ -369,11 +381,7 @@ bool stream_machine::commit_crash_marks() {
     if (auto next_ms = crashes_.next_review_ms())
       wake_at(*started_ + *next_ms);
   }
-  if (!is_urgent)
-    return false;
-  has_uncommitted_ = true;
-  request_commit();
-  return checkpoint();
+  return is_urgent && commit_now();
 }
 
 // --- crashes, failures and the end ---

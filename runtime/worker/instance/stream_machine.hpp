@@ -72,6 +72,8 @@ private:
   failed_records dead_letters(const client::named_partition& input) const;
   /// Whether to retry a record that found the stores full at this size.
   bool may_have_room(std::size_t full_at_bytes) const;
+  /// Even if nothing has changed.
+  bool commit_now();
   bool commit_crash_marks();
   bool enter_record_trial(const crash_verdict& verdict, const record_id& record);
   void refuse(const std::string& why, const std::optional<record_id>& record);
@@ -85,6 +87,7 @@ private:
   std::optional<steady_instant> publish_at_;
   client::offset_map manual_commits_;
   bool has_uncommitted_ = false;
+  bool has_committed_for_start_ = false;
 
   client::partition_set partitions_;
   client::partition_set at_end_;          ///< nothing has arrived since their end

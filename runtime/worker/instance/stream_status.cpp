@@ -24,6 +24,7 @@ void show_step(instance_status& status, std::int32_t instance, const handler_ste
     status.blocked_at = timer_id(instance, step.result.waiting_timer);
   status.handled += step.result.handled - step.result.dead_lettered - step.result.repartitioned;
   status.dead_letters += step.result.dead_lettered + step.result.timers_dead_lettered;
+  status.is_retired |= step.result.is_retired;
   status.timers = step.result.stored_timers;
   status.late_records += step.result.late_records;
   status.dropped_late_records += step.result.dropped_late_records;

@@ -76,6 +76,10 @@ void to_json(nlohmann::json& out, const instance_status& status) {
     out["problem"] = status.problem;
   if (!status.waits_for.empty())
     out.update({{"waits_for", status.waits_for}, {"waits_since_ms", status.waits_since_ms}});
+  if (!status.gauges.empty())
+    out["gauges"] = status.gauges;
+  if (status.retiring_epoch)
+    out.update({{"retiring_epoch", *status.retiring_epoch}, {"is_retired", status.is_retired}});
   if (status.quoted != quoted_errors{})
     out["quoted"] = status.quoted;
 }
@@ -114,6 +118,10 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.problem = in.value("problem", std::string{});
   status.waits_for = in.value("waits_for", std::string{});
   status.waits_since_ms = status.waits_for.empty() ? -1 : in.at("waits_since_ms").get<std::int64_t>();
+  status.gauges = in.value("gauges", decltype(status.gauges){});
+  if (in.contains("retiring_epoch"))
+    status.retiring_epoch = in.at("retiring_epoch").get<std::int64_t>();
+  status.is_retired = in.value("is_retired", false);
   status.quoted = in.value("quoted", quoted_errors{});
 }
 

@@ -61,7 +61,7 @@ struct instance_status {
   /// How often input was deleted or truncated before it was read, since the instance was placed on this node.
   std::uint64_t input_gaps = 0;
   bool is_state_lost = false;            ///< the changelog lacks committed state, so the instance does not run
-  bool needs_operator = false;           ///< it waits for a missing topic or node, which last_error names
+  bool needs_operator = false;           ///< it waits for a topic, a node or a remedy, which last_error names
   std::optional<record_id> blocked_at{}; ///< a record that has failed and is not committed yet
   std::uint64_t timers = 0;              ///< stored timers and open windows
   std::uint64_t late_records = 0;        ///< since the instance was placed on this node
@@ -84,7 +84,12 @@ struct instance_status {
   std::string problem{};                    ///< by context::report_problem()
   /// What has held up its records or its watermark for a second or more, such as "actor 'parser'".
   std::string waits_for{};
-  std::int64_t waits_since_ms = -1; ///< since when that has made no progress
+  std::int64_t waits_since_ms = -1;             ///< since when that has made no progress
+  std::map<std::string, std::int64_t> gauges{}; ///< by context::report_gauge()
+
+  /// Set if the instance only runs retire(): the restart_epoch of the definition that has asked for that.
+  std::optional<std::int64_t> retiring_epoch{};
+  bool is_retired = false; ///< retire() has returned true; that is committed once the instance has stopped
 
   quoted_errors quoted{}; ///< job::status() and test_cluster::instances() have these in last_error and call_error
 
