@@ -23,11 +23,22 @@ std::vector<client::member_subscription> newest_members(std::vector<client::memb
   return members;
 }
 
+void respect_refusals(const std::vector<client::member_subscription>& members, std::vector<instance_place>& places) {
+  std::map<std::size_t, std::set<std::size_t>> by_instance;
+  for (std::size_t member = 0; member < members.size(); ++member)
+    for (auto instance : parse_refusals(members[member].user_data))
+      by_instance[static_cast<std::size_t>(instance)].insert(member);
+  for (const auto& [instance, refusing] : by_instance)
+    if (instance < places.size())
+      avoid_members(places[instance], refusing, members.size());
+}
+
 std::vector<warm_place> place_members(const metadata::actor_definition& actor,
                                       const std::vector<client::member_subscription>& members,
                                       std::vector<instance_place> places) {
   const auto rotation = record::murmur2(actor.name);
   if (!actor.moves_warm()) {
+    respect_refusals(members, places);
     std::vector<warm_place> placed;
     for (auto member : place_instances(places, members.size(), rotation))
       placed.push_back({member});
@@ -40,6 +51,7 @@ std::vector<warm_place> place_members(const metadata::actor_definition& actor,
         if (instance < std::ssize(places))
           (places[static_cast<std::size_t>(instance)].*kind).push_back(member);
   }
+  respect_refusals(members, places);
   return place_with_standbys(std::move(places), members.size(), rotation, static_cast<std::size_t>(actor.standbys));
 }
 

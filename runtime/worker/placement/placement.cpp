@@ -53,6 +53,18 @@ bool has_member(const std::vector<std::size_t>& members, std::size_t member) {
   return std::ranges::count(members, member) > 0;
 }
 
+/// The numbers of the words that consist of `letter` and a number.
+std::set<std::int32_t> numbered_words(std::string_view text, char letter) {
+  std::set<std::int32_t> numbers;
+  for (auto at = text.find(' '); at != std::string_view::npos && at + 2 < text.size(); at = text.find(' ', at + 1)) {
+    std::int32_t number = -1;
+    std::from_chars(text.data() + at + 2, text.data() + text.size(), number);
+    if (number >= 0 && text[at + 1] == letter)
+      numbers.insert(number);
+  }
+  return numbers;
+}
+
 /// Treats the least loaded of an instance's warm members as its owner, if it has none.
 void promote_standbys(std::vector<instance_place>& instances, std::size_t members) {
   std::vector<std::size_t> load(members);
@@ -113,14 +125,31 @@ std::string to_words(const standby_list& list) {
 }
 
 standby_list parse_standby_list(std::string_view text) {
-  standby_list list;
-  for (auto at = text.find(' '); at != std::string_view::npos && at + 2 < text.size(); at = text.find(' ', at + 1)) {
-    std::int32_t instance = -1;
-    std::from_chars(text.data() + at + 2, text.data() + text.size(), instance);
-    if (instance >= 0 && (text[at + 1] == 'w' || text[at + 1] == 'c'))
-      (text[at + 1] == 'w' ? list.warm : list.cold).insert(instance);
-  }
-  return list;
+  return {.warm = numbered_words(text, 'w'), .cold = numbered_words(text, 'c')};
+}
+
+std::string refusal_words(const std::set<std::int32_t>& instances) {
+  std::string text;
+  for (auto instance : instances)
+    text += " r" + std::to_string(instance);
+  return text;
+}
+
+std::set<std::int32_t> parse_refusals(std::string_view text) { return numbered_words(text, 'r'); }
+
+void avoid_members(instance_place& instance, const std::set<std::size_t>& refusing, std::size_t members) {
+  if (refusing.empty() || refusing.size() >= members)
+    return;
+  auto refuses = [&](std::size_t member) { return refusing.contains(member); };
+  std::erase_if(instance.warm, refuses);
+  if (instance.owner && refuses(*instance.owner))
+    instance.owner.reset();
+  if (instance.pinned && !refuses(*instance.pinned))
+    return;
+  std::size_t willing = 0;
+  while (refuses(willing))
+    ++willing;
+  instance.pinned = instance.owner.value_or(willing);
 }
 
 } // namespace troupe::worker

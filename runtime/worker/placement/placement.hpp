@@ -49,4 +49,13 @@ std::string to_words(const standby_list& list);
 /// Ignores other words.
 standby_list parse_standby_list(std::string_view text);
 
+/// The instances that a member announces it cannot run.
+///
+///     text = { ' ' 'r' instance }
+std::string refusal_words(const std::set<std::int32_t>& instances);
+/// Ignores other words.
+std::set<std::int32_t> parse_refusals(std::string_view text);
+/// Pins the instance to a member that is not among those `refusing`, unless all are.
+void avoid_members(instance_place& instance, const std::set<std::size_t>& refusing, std::size_t members);
+
 } // namespace troupe::worker
