@@ -28,7 +28,7 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
     throw std::runtime_error{file_.path()
                              + " is in use by another instance: with exactly-once, put {partition} in the "
                                "path or set placement = \"singleton\""};
-  is_claimed_ = true;
+  committed_ = committed;
   if (auto end = committed(file_.status().st_ino); end && file_.matches(*end))
     return file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
   if (file_.status().st_size == 0)
@@ -42,9 +42,23 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
   claim(committed);
 }
 
-void line_writer::add(std::string_view line) {
-  if (!std::exchange(has_unsynced_, true) && !is_claimed_)
+void line_writer::follow_path() {
+  // For a moment during a deploy, the path may name no directory at all.
+  const auto has_moved = !location_.is_current() && is_directory(location_.written_directory());
+  if (has_moved) {
+    line_writer next{location_.reopened()}; // this writer stays as it is if the new file cannot be used
+    if (committed_)
+      next.claim(committed_);
+    *this = std::move(next);
+  } else if (!committed_) {
     file_ = open();
+  }
+}
+
+void line_writer::add(std::string_view line) {
+  if (!has_unsynced_)
+    follow_path();
+  has_unsynced_ = true;
   if (buffer_.size() >= line_buffer_max_bytes)
     write_buffer();
   buffer_.append(line) += '\n';
@@ -59,7 +73,7 @@ void line_writer::write_buffer() {
     file_.check(count, "write");
     buffer_.erase(0, static_cast<std::size_t>(count));
   }
-  if (!is_claimed_)
+  if (!committed_)
     file_.check(::flock(file_.descriptor(), LOCK_UN), "unlock");
 }
 

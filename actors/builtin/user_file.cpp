@@ -97,10 +97,20 @@ bool user_file::matches(const file_mark& earlier) const {
 }
 
 file_location::file_location(const std::vector<std::string>& allowed, const fs::path& path)
-    : directory_(open_allowed_directory(allowed, path)), name_(path.filename()) {
+    : allowed_(allowed), directory_(open_allowed_directory(allowed, path)),
+      written_directory_(fs::absolute(allowed.front() / path).parent_path()), name_(path.filename()) {
   if (name_.empty())
     throw std::runtime_error{"'" + path.string() + "' does not name a file"};
 }
+
+bool file_location::is_current() const {
+  const auto opened = directory_.status();
+  struct stat named {};
+  return ::stat(written_directory_.c_str(), &named) == 0 && named.st_dev == opened.st_dev
+         && named.st_ino == opened.st_ino;
+}
+
+file_location file_location::reopened() const { return {allowed_, written_directory_ / name_}; }
 
 std::vector<std::string> file_location::list() const {
   std::vector<std::string> names;

@@ -66,7 +66,14 @@ public:
   /// A relative path is below the first of the `allowed` directories. The file's directory must exist.
   file_location(const std::vector<std::string>& allowed, const std::filesystem::path& path);
 
+  /// Whether the path still names the open directory, which a moved link or a rename changes.
+  bool is_current() const;
+  /// The location that the path names now. Throws if its directory is missing or not allowed.
+  file_location reopened() const;
+
   const std::string& name() const { return name_; }
+  /// The absolute path of the directory as it was written, with its links.
+  const std::filesystem::path& written_directory() const { return written_directory_; }
   const user_file& directory() const { return directory_; }
   /// The regular files in the directory.
   std::vector<std::string> list() const;
@@ -74,7 +81,9 @@ public:
   std::optional<user_file> open(const std::string& name, int flags) const;
 
 private:
+  std::vector<std::string> allowed_;
   user_file directory_;
+  std::filesystem::path written_directory_;
   std::string name_;
 };
 
