@@ -124,7 +124,7 @@ mistakes unreadable_files(const node_options& node) {
                               is_bootstrap_password_spent(node) ? "" : node.bootstrap_password_file,
                               node.sasl_oauthbearer_jwks_ca_file};
   files.insert(security::path_of_url(node.sasl_oauthbearer_jwks_endpoint_url).value_or(""));
-  if (node.is_broker() && !node.object_store.empty() && !store_directory_of(node))
+  if ((node.is_broker() && !node.object_store.empty() && !store_directory_of(node)) || allows_buckets(node))
     files.insert({node.object_store_ca_file, node.object_store_credentials_file});
   auto listeners = effective_listeners(node);
   for (const auto& http : http_endpoints(node))

@@ -54,6 +54,14 @@ void warn_of_unused(node_reading& node, std::string_view patterns, const std::st
       node.warnings.push_back({node.where(row.name), "'" + std::string{row.name} + "' has no effect", hint, true});
 }
 
+/// For a node whose only buckets are those of its actors.
+void check_bucket_options(node_reading& node) {
+  auto settings = store_settings_of(node.options);
+  settings.url = "s3://any";
+  if (auto valid = objects::validate(settings); !valid)
+    node.found.push_back(locate_store_error(node, valid.error().detail));
+}
+
 std::string_view store_url_of(const member_reading& member) {
   const std::string_view url = member.node.options.object_store;
   return url.substr(0, url.find_last_not_of('/') + 1);
@@ -78,7 +86,10 @@ void check_store_options(node_reading& node) {
     const std::string hint = "set object_store to s3://BUCKET/PREFIX or file:///DIRECTORY";
     if (node.said(kafka_tiering_key) && !options.is_worker_only())
       node.found.push_back({node.where(kafka_tiering_key), "tiered storage is enabled without an object store", hint});
-    warn_of_unused(node, "object_store_* remote_*", hint + ", or nothing is tiered or backed up");
+    warn_of_unused(node, allows_buckets(options) ? "remote_*" : "object_store_* remote_*",
+                   hint + ", or nothing is tiered or backed up");
+    if (allows_buckets(options))
+      check_bucket_options(node);
     return;
   }
   if (node.said(kafka_encryption_key))
@@ -89,6 +100,8 @@ void check_store_options(node_reading& node) {
     node.found.push_back(locate_store_error(node, valid.error().detail));
   } else if (auto directory = store_directory_of(options)) {
     check_store_directory(node, *directory);
+    if (allows_buckets(options))
+      return;
     warn_of_unused(node,
                    "object_store_endpoint object_store_region object_store_addressing object_store_ca_file "
                    "object_store_credentials*",

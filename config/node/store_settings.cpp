@@ -1,6 +1,9 @@
 #include "config/node/store_settings.hpp"
 
+#include "config/text/text.hpp"
 #include "runtime/object_store/store_url.hpp"
+
+#include <algorithm>
 
 namespace troupe::config {
 
@@ -16,6 +19,11 @@ objects::store_settings store_settings_of(const node_options& options) {
           false,
           options.object_store_encryption,
           options.object_store_kms_key};
+}
+
+bool allows_buckets(const node_options& options) {
+  return std::ranges::any_of(split_trimmed(options.allowed_urls, ','),
+                             [](std::string_view url) { return url.starts_with("s3://"); });
 }
 
 std::optional<std::string> store_directory_of(const node_options& options) {

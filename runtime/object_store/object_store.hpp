@@ -30,7 +30,7 @@ using key_filter = std::function<bool(const std::string& key)>;
 template <class T>
 using completion = std::function<void(result<T>)>;
 
-/// Keys are relative to the store's prefix, and consist of letters, digits and `-_./`. A listing or a read sees every
+/// Keys are relative to the store's prefix, and consist of letters, digits and `-_.=/`. A listing or a read sees every
 /// write that has completed.
 ///
 /// Thread-safe, and no call blocks. Each completion is called exactly once, in bounded time and on any thread, but

@@ -12,11 +12,11 @@ namespace troupe::objects {
 constexpr std::size_t prefix_max_bytes = 256;
 constexpr std::size_t key_max_bytes = 1'024 - prefix_max_bytes;
 
-/// Names of letters, digits and `-_.`, joined by single slashes. No name is "." or "..".
+/// Names of letters, digits and `-_.=`, joined by single slashes. No name is "." or "..".
 inline bool is_valid_key(std::string_view key) {
   auto is_allowed = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_'
-           || c == '.' || c == '/';
+           || c == '.' || c == '=' || c == '/';
   };
   auto path = '/' + std::string{key} + '/';
   auto has = [&path](const char* part) { return path.find(part) != std::string::npos; };

@@ -30,13 +30,15 @@ result<bucket_url> parse_bucket_url(std::string_view url, std::string_view rest)
                        "a bucket name has 3 to 255 letters, digits and -_. (set the server in object_store_endpoint)");
   if (!prefix.empty() && (!is_valid_key(prefix) || prefix.size() >= prefix_max_bytes))
     return invalid_url("object_store", url,
-                       "a prefix has at most 255 letters, digits and -_./ and no empty, '.' or '..' part");
+                       "a prefix has at most 255 letters, digits and -_.=/ and no empty, '.' or '..' part");
   return bucket_url{std::string{bucket}, prefix.empty() ? "" : std::string{prefix} + '/'};
 }
 
 } // namespace
 
-bool is_plain_name(std::string_view text) { return is_valid_key(text) && text.find('/') == std::string_view::npos; }
+bool is_plain_name(std::string_view text) {
+  return is_valid_key(text) && text.find_first_of("/=") == std::string_view::npos;
+}
 
 result<std::variant<directory_url, bucket_url>> parse_store_url(std::string_view url) {
   constexpr std::string_view s3 = "s3://";
