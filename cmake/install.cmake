@@ -9,6 +9,11 @@ add_library(troupe_rooms INTERFACE)
 set_target_properties(troupe_rooms PROPERTIES EXPORT_NAME troupe)
 target_link_libraries(troupe_rooms INTERFACE ${rooms})
 add_library(troupe::troupe ALIAS troupe_rooms)
+if(NOT PROJECT_IS_TOP_LEVEL)
+  include(troupe-programs)
+  troupe_fast_linker_option(linker_option)
+  target_link_options(troupe_rooms INTERFACE $<BUILD_INTERFACE:${linker_option}>)
+endif()
 install(TARGETS troupe_rooms EXPORT troupe)
 
 install(CODE "
@@ -27,4 +32,4 @@ endif()
 configure_package_config_file(cmake/troupe-config.cmake.in troupe-config.cmake INSTALL_DESTINATION ${package_dir})
 write_basic_package_version_file(troupe-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${PROJECT_BINARY_DIR}/troupe-config.cmake ${PROJECT_BINARY_DIR}/troupe-config-version.cmake
-              cmake/FindCAF.cmake DESTINATION ${package_dir})
+              cmake/FindCAF.cmake cmake/troupe-programs.cmake DESTINATION ${package_dir})

@@ -16,7 +16,7 @@ libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libi
 inputs=("${libraries[@]}" libjs-chart.js librocksdb-dev libpq-dev libprotoc-dev libutfcpp-dev tzdata)
 build=("${compiler[@]}" "${inputs[@]}")
 # For configuring the tests and examples.
-tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
+tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold gdb)
 
 packages_of() {
   case $1 in
