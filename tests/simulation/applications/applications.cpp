@@ -86,11 +86,8 @@ public:
     auto& resource = request.resources.emplace_back();
     resource.resource_type = static_cast<std::int8_t>(metadata::resource_kind::actor);
     resource.resource_name = actor_name;
-    metadata::actor_definition actor{
-        actor_name, actor_name, {inputs().name}, {world.drawn.topic_of(workload::output).name}};
-    actor.guarantee = metadata::actor_guarantee::exactly_once;
-    actor.restart_backoff_max_ms = 1'000;
-    for (const auto& [key, value] : to_configs(actor))
+    for (const auto& [key, value] :
+         to_configs(counting_actor(inputs().name, world.drawn.topic_of(workload::output).name)))
       resource.configs.push_back({key, value});
     call<wire::alter_configs_response>(
         {{inputs().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
@@ -190,6 +187,13 @@ void audit_schemas(driver& runs, site& at) {
     return {};
   };
   runs.await("the audit of the schemas", look_up_next, outcome::correctness);
+}
+
+metadata::actor_definition counting_actor(const std::string& input, const std::string& output) {
+  metadata::actor_definition actor{actor_name, actor_name, {input}, {output}};
+  actor.guarantee = metadata::actor_guarantee::exactly_once;
+  actor.restart_backoff_max_ms = 1'000;
+  return actor;
 }
 
 std::unique_ptr<client> make_actor_feeder(const world_parts& world, std::uint64_t seed) {

@@ -1,6 +1,7 @@
 // The workloads of the schema registry and of a placed actor.
 #pragma once
 
+#include "runtime/metadata/actor_definition.hpp"
 #include "tests/simulation/cluster/client.hpp"
 
 namespace troupe::simulation::cluster {
@@ -21,6 +22,8 @@ std::unique_ptr<client> make_schema_writer(const world_parts& world, std::uint64
 /// No id stands for another schema than it was given to. Those given since the last disaster all exist.
 void audit_schemas(driver& runs, site& at);
 
+/// The definition of the actor.
+metadata::actor_definition counting_actor(const std::string& input, const std::string& output);
 /// Defines the actor, and writes its input.
 std::unique_ptr<client> make_actor_feeder(const world_parts& world, std::uint64_t seed);
 /// Every input since the last disaster has one output, and met the state that the input before it had left.

@@ -13,7 +13,7 @@ add_library(simulation-links OBJECT
 add_library(simulation-disasters OBJECT
   ../disasters/census.cpp ../disasters/copy_lineage.cpp ../disasters/disasters.cpp ../disasters/recovery.cpp ../disasters/store_commands.cpp ../disasters/survivors.cpp
   healing/changing_nodes.cpp healing/damaged_data.cpp healing/healing_run.cpp healing/lasting_fault.cpp healing/operator_client.cpp
-  healing/sick_nodes.cpp)
+  healing/sick_nodes.cpp ../restores/live_restore.cpp ../restores/restore_writer.cpp)
 # Apart, so that tests can show each of them a bad history.
 add_library(simulation-cluster-checkers STATIC
   checkers/agreement.cpp checkers/availability.cpp checkers/divergence.cpp checkers/durable.cpp checkers/eligibility.cpp
@@ -21,7 +21,7 @@ add_library(simulation-cluster-checkers STATIC
   checkers/leaders.cpp checkers/liveness.cpp checkers/minimum.cpp checkers/partitions.cpp checkers/realtime.cpp checkers/retention.cpp
   checkers/stability.cpp checkers/terms.cpp checkers/views.cpp
   ../disasters/conservation.cpp ../disasters/oracle.cpp
-  ../queues/queue_checker.cpp ../tiering/local_log_checker.cpp ../tiering/store_checker.cpp
+  ../queues/queue_checker.cpp ../restores/restore_checker.cpp ../tiering/local_log_checker.cpp ../tiering/store_checker.cpp
   ../tiering/stored_records.cpp ../transactions/transaction_checker.cpp ../write_caching/window_checker.cpp)
 target_link_libraries(simulation-cluster-checkers PUBLIC simulation-parts)
 set(parts simulation-workloads simulation-links simulation-disasters)
@@ -52,6 +52,7 @@ add_simulation_test(simulation_cluster/little-memory --only --memory 30000 --see
 add_simulation_test(simulation_healing/seeds --only --healing --seeds 1-15 --seconds 20)
 add_simulation_test(simulation_links/seeds --only --links --seeds 1-12 --seconds 10)
 add_simulation_test(simulation_tiering/first-seeds --only --tiering --seeds 21-24 --seconds 20)
+add_simulation_test(simulation_restores/seeds --only --live-restore --seeds 1-12 --seconds 2)
 foreach(feature caching queues tiering transactions)
   add_simulation_test(simulation_${feature}/seeds --only --${feature} --seeds 1-20 --seconds 30)
   troupe_slow(simulation_${feature}/seeds)

@@ -21,6 +21,9 @@ constexpr std::int64_t with_faults_max_ms = 12'000;
 /// A connection that had fallen silent times out first.
 constexpr std::int64_t without_faults_max_ms = 60'000;
 
+/// Unwinds a command.
+struct killed_command : std::exception {};
+
 std::optional<std::int64_t> listed_offset(blocking_client& client, const place& where, std::int64_t timestamp) {
   wire::list_offsets_request request;
   request.topics.push_back({where.topic, {{where.partition, -1, timestamp}}});
@@ -170,8 +173,11 @@ void driver::with_admin(site& at, const std::function<void(admin_client&)>& call
     // This goes on after the run has failed, because the client's deadlines need time to pass.
     access.run_until = [this](const std::function<bool()>& is_done, std::chrono::milliseconds limit) {
       world.jobs.adopt(no_node);
-      for (auto end_ms = world.clock.ms() + limit.count(); !is_done() && world.clock.ms() < end_ms;)
-        turn();
+      for (auto end_ms = world.clock.ms() + limit.count(); !is_done() && world.clock.ms() < end_ms; turn())
+        if (is_command_killed && is_command_killed()) {
+          is_command_killed = nullptr;
+          throw killed_command{};
+        }
       return is_done();
     };
     admin_client admin{access, {.timeout_ms = admin_request_max_ms}};
@@ -192,7 +198,13 @@ void driver::await_admin(site& at, const std::string& what, const std::function<
 std::string driver::operate(site& at, const std::string& title, const std::function<result<void>(admin_client&)>& run) {
   note(at.drawn.name + "troupe " + title);
   result<void> done;
-  with_admin(at, [&](admin_client& admin) { done = run(admin); });
+  with_admin(at, [&](admin_client& admin) {
+    try {
+      done = run(admin);
+    } catch (const killed_command&) {
+      done = fail(errc::shutting_down, "the command was killed");
+    }
+  });
   note(done ? "exit code 0" : "exit code 1");
   if (done)
     return {};

@@ -94,6 +94,8 @@ public:
   stage world;
   census_taker copies{world.store.bucket()};
   std::function<void()> on_delay; ///< a step of the operator, if await() takes long
+  /// If set, it is asked while a command of operate() waits. Its requests in flight go on after a kill.
+  std::function<bool()> is_command_killed;
   std::optional<link_faults> between_clusters;
   std::set<std::pair<std::int32_t, std::int64_t>> actor_resets; ///< the input partitions and offsets of every reset
 

@@ -28,6 +28,7 @@ void add_filters(CLI::App& app, cluster::filters& into) {
   add("healing", into.healing, "a fault that lasts; the seeds take them in turn");
   add("disasters", into.disasters, "a disaster");
   add("operator", into.operator_steps, "an operator who drains brokers, and deletes and restores topics");
+  add("live-restore", into.live_restore, "a restore into a running cluster at its end, and so a store and no link");
   app.add_flag("--only", into.only, "no seed has what is not asked for");
   app.add_option("--fault", into.fault, "the same lasting fault in every seed")
       ->check(CLI::IsMember(cluster::lasting_fault_names()))

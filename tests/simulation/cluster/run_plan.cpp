@@ -46,6 +46,7 @@ public:
     plan_producer_pools(first);
     if (run_.link)
       plan_producer_pools(run_.second);
+    run_.ends_with_restore = first.tiering && !run_.link && is_on(chosen_.live_restore, 2);
     return std::move(run_);
   }
 
@@ -69,6 +70,11 @@ private:
       auto one = static_cast<feature>(i);
       features_.set(one, is_on(chosen_.features.at(i), one == feature::tiering ? 2 : 3));
       wanted_.set(one, chosen_.features.at(i) == true);
+    }
+    if (chosen_.live_restore == true) {
+      features_.set(feature::links, false);
+      features_.set(feature::tiering);
+      wanted_.set(feature::tiering);
     }
   }
 

@@ -11,6 +11,7 @@ struct filters {
   std::optional<bool> healing;
   std::optional<bool> disasters;
   std::optional<bool> operator_steps;
+  std::optional<bool> live_restore;
   bool only = false; ///< what is not asked for is off
   std::string fault; ///< a lasting one
   std::string disaster;
@@ -30,6 +31,7 @@ struct run_plan {
   plan second{}; ///< with a link; it has no topics of its own
   std::optional<link_plan> link{};
   std::vector<disaster_plan> disasters{};
+  bool ends_with_restore = false; ///< into a live cluster
 };
 
 run_plan draw_run(std::uint64_t seed, const filters& chosen);

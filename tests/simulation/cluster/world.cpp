@@ -4,6 +4,7 @@
 #include "tests/simulation/disasters/copy_lineage.hpp"
 #include "tests/simulation/disasters/disasters.hpp"
 #include "tests/simulation/disasters/store_commands.hpp"
+#include "tests/simulation/restores/live_restore.hpp"
 
 namespace troupe::simulation::cluster {
 
@@ -121,6 +122,8 @@ run_result world::run() {
   if (auto& last = driver_.first();
       !driver_.failed() && last.drawn.tiering && last.drawn.is_operated && driver_.draw(2) == 0)
     live_through_copies(driver_, last);
+  if (!driver_.failed() && drawn.ends_with_restore)
+    live_through_restore(driver_);
   auto records = link_ ? link_->records_compared() : 0;
   for (const auto& one : workloads_)
     records += one.records_seen();
