@@ -1,5 +1,6 @@
 #include <troupe/test_handler.hpp>
 
+#include "actors/application/local_caf_handler.hpp"
 #include "actors/worker/handler/record_steps.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -7,6 +8,8 @@
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/state/run_id.hpp"
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::testing {
 
@@ -77,15 +80,16 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
 /// A node's instance whose input is always at its end. Time passes for it whenever the test looks at its results.
 class test_handler::parts final : stepped_world, worker::record_steps {
 public:
-  parts(const handler_type& type, actor_definition definition, const test_handler_options& options)
+  parts(const handler_type& type, const actor_definition& definition, const test_handler_options& options)
       : stepped_world{stepped_clock{options.start_ms}},
-        record_steps(std::make_shared<worker::call_state>(
-                         test_call_settings(type, std::move(definition), options, clock_, tables_)),
-                     type.traits()),
-        type_(type), is_import_(options.is_import), has_other_actors_(!options.actors.empty()) {
+        record_steps(
+            std::make_shared<worker::call_state>(test_call_settings(type, definition, options, clock_, tables_)),
+            type.traits()),
+        type_(type), is_source_(definition.inputs.empty()), is_import_(options.is_import),
+        has_other_actors_(!options.actors.empty()) {
     if (type.traits().acts_exactly_once)
       worker::require_stored(state_.stores, worker::ensure_run_id(state_.stores, test_run_id));
-    handler_ = type.create();
+    create_handler();
     state_.event_time().load({});
     adopt();
     begin_step();
@@ -138,12 +142,20 @@ public:
 
   void advance(std::chrono::milliseconds time) {
     settle();
-    for (const auto end_ms = clock_.elapsed_ms + time.count(); clock_.elapsed_ms < end_ms;) {
+    const auto end_ms = clock_.elapsed_ms + time.count();
+    if (actor_ != nullptr)
+      fire(true); // the turns that a source has asked for without a delay
+    while (clock_.elapsed_ms < end_ms) {
       auto due_ms = std::min(end_ms, state_.timers.next_due_ms().value_or(end_ms));
       if (const auto stored =
               worker::earlier_of(time_.tables.timer_due(), time_.tables.expiry_due(time_.input_handled)))
         due_ms = std::min(due_ms, stored->value() - clock_.start_ms);
-      clock_.elapsed_ms = std::max(clock_.elapsed_ms + 1, due_ms);
+      if (const auto delay = actor_ != nullptr ? actor_->next_delay() : std::nullopt)
+        due_ms = std::min(due_ms, clock_.elapsed_ms + delay->count());
+      const std::chrono::milliseconds step{std::max<std::int64_t>(1, due_ms - clock_.elapsed_ms)};
+      clock_.elapsed_ms += step.count();
+      if (actor_ != nullptr)
+        run([&] { actor_->advance(step); });
       fire(true);
     }
     flush();
@@ -197,6 +209,7 @@ public:
     }
   }
 
+  std::vector<std::string> stores() const { return state_.stores.table_names(); }
   std::vector<std::string> keys(std::string_view store) const { return state_.stores.table(store).sorted_keys(); }
 
   std::optional<std::string> find(std::string_view store, std::string_view key) const {
@@ -267,9 +280,34 @@ private:
     }
   }
 
+  void create_handler() {
+    actor_ = nullptr;
+    handler_.reset();
+    handler_ = type_.create();
+    const auto* spawning = dynamic_cast<detail::spawning_handler*>(handler_.get());
+    if (spawning == nullptr)
+      return;
+    const auto pass_time = [this](std::chrono::milliseconds time) { clock_.elapsed_ms += time.count(); };
+    const auto actor = std::make_shared<local_caf_handler>(
+        state_, local_caf_handler::settings{.spawn = spawning->spawn, .is_source = is_source_, .on_wait = pass_time});
+    actor_ = actor.get();
+    handler_ = actor;
+  }
+
+  bool take_turn() override { return actor_ != nullptr && actor_->take_turn(context_); }
+
+  /// On another thread, while this one waits in its signal handler.
+  void log_crash(const worker::crash_report& report) const {
+    const auto* record = state_.record;
+    const auto place =
+        record != nullptr ? fmt::format("at {} offset {}", record->topic(), record->offset()) : "outside a record";
+    spdlog::error("actor {} crashed the process with signal {} {}", state_.settings.definition.name, report->signal,
+                  place);
+  }
+
   void replace_handler() {
     state_.timers = {};
-    handler_ = type_.create();
+    create_handler();
     adopt();
   }
 
@@ -292,6 +330,9 @@ private:
   }
 
   void run(const std::function<void()>& part) {
+    std::optional<worker::crash_guard> guard;
+    if (!worker::crash_guard::is_active())
+      guard.emplace([this](const worker::crash_report& report) { log_crash(report); });
     try {
       part();
     } catch (...) {
@@ -317,6 +358,8 @@ private:
 
   worker::instance_time& time_ = state_.time();
   handler_type type_;
+  local_caf_handler* actor_ = nullptr; ///< `handler_`, if that is a CAF actor
+  bool is_source_;                     ///< the definition was given without inputs
   bool is_import_;
   bool has_new_records_ = false; ///< since settle()
   bool has_other_actors_;        ///< then `outputs` are topics, even if an actor has the same name
@@ -329,7 +372,7 @@ private:
 test_handler::test_handler(const handler_type& type, actor_definition definition)
     : test_handler(type, std::move(definition), {}) {}
 test_handler::test_handler(const handler_type& type, actor_definition definition, const test_handler_options& options)
-    : parts_(std::make_unique<parts>(type, std::move(definition), options)) {}
+    : parts_(std::make_unique<parts>(type, definition, options)) {}
 test_handler::test_handler(test_handler&& other) noexcept = default;
 test_handler::~test_handler() = default;
 
@@ -350,6 +393,10 @@ void test_handler::set_clock(std::int64_t wall_ms) { parts_->set_clock(wall_ms);
 std::optional<std::int64_t> test_handler::next_timer_ms() const { return parts_->next_timer_ms(); }
 std::optional<test_handler::text_pair> test_handler::fire_next_timer() { return parts_->fire_next_timer(); }
 std::vector<test_handler::text_pair> test_handler::take_stored_replies() { return parts_->take_stored_replies(); }
+std::vector<std::string> test_handler::stores() const {
+  parts_->settle();
+  return parts_->stores();
+}
 std::vector<std::string> test_handler::keys(std::string_view store) const {
   parts_->settle();
   return parts_->keys(store);

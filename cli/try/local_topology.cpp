@@ -2,8 +2,10 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
+#include "cli/program.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/asks/state_read.hpp"
 
 #include "runtime/worker/intake/batch_cursor.hpp"
 #include <troupe/refusal.hpp>
@@ -35,10 +37,17 @@ bool reads_local_topic(const actor_definition& actor, std::string_view topic) {
 
 } // namespace
 
+bool local_topology::runs(const actor_definition& actor, const application& types) {
+  const auto type = types.types().find(actor.type);
+  return type != types.types().end() && (!actor.inputs.empty() || type->second.traits_for({}).is_self_contained);
+}
+
 local_topology::local_topology(const std::vector<actor_definition>& actors, const application& types, clock_times times,
                                builtin::lua::trial_settings& scripts)
     : wall_ms_(std::min(times.start_ms, sample_clock_max_ms)), real_ms_(times.real_ms), scripts_(scripts),
-      spare_timers_(fired_timers_max) {
+      spare_timers_(fired_timers_max), crash_guard_([this](const worker::crash_report& report) {
+        spdlog::error("actor {} crashed the process with signal {} at {}", called_actor_, report->signal, origin_);
+      }) {
   testing::test_handler_options options{.start_ms = real_ms_, .is_import = true, .actors = actors};
   for (const auto& actor : actors)
     if (const auto type = types.types().find(actor.type); type != types.types().end())
@@ -46,11 +55,12 @@ local_topology::local_topology(const std::vector<actor_definition>& actors, cons
     else if (const auto traits = builtin_traits(actor))
       options.traits[actor.name] = *traits;
   for (const auto& actor : actors) {
-    if (!types.types().contains(actor.type))
+    if (!runs(actor, types))
       continue;
+    called_actor_ = actor.name;
     const auto type = types.types().at(actor.type).for_options(actor.options);
     actors_.push_back({actor, testing::test_handler{type, actor, options}, actor.outputs, !type.is_stateless(),
-                       !type.traits().closes_in_rounds});
+                       !type.traits().closes_in_rounds, program_types().types().contains(actor.type)});
     if (!actor.dead_letter_topic.empty())
       actors_.back().outputs.push_back(actor.dead_letter_topic);
     for (const auto& topic : actors_.back().outputs)
@@ -113,6 +123,7 @@ void local_topology::fire_timers(const std::function<bool(std::int64_t)>& should
     }
     --spare_timers_;
     wall_ms_ = std::max(wall_ms_, due_ms(actor));
+    called_actor_ = actor.definition.name;
     actor.handler.set_clock(wall_ms_);
     if (const auto failed = actor.handler.fire_next_timer())
       give_up(actor, {failed->first}, failed->second);
@@ -140,6 +151,7 @@ void local_topology::deliver_pending() {
 }
 
 void local_topology::deliver(running_actor& actor, const std::string& topic, outgoing_message record) {
+  called_actor_ = actor.definition.name;
   if (actor.follows_clock)
     actor.handler.set_clock(wall_ms_);
   else if (origin_ == end_of_sample) // the writer's clock is now ahead of the reader's
@@ -153,6 +165,8 @@ void local_topology::deliver(running_actor& actor, const std::string& topic, out
       give_up(actor, record, refused.what());
   } catch (const std::exception& thrown) {
     give_up(actor, record, thrown.what());
+  } catch (...) {
+    give_up(actor, record, "the handler threw an exception that is not a std::exception");
   }
   collect(actor);
 }
@@ -221,8 +235,9 @@ void local_topology::finish() {
       return std::pair{one.is_finished, has_unfinished_writer(one)};
     });
     actor.is_finished = true;
+    called_actor_ = actor.definition.name;
     try {
-      if (!actor.follows_clock)
+      if (!actor.follows_clock || actor.is_own)
         actor.handler.close_windows();
     } catch (const std::exception& thrown) {
       give_up(actor, {}, thrown.what());
@@ -237,8 +252,14 @@ void local_topology::finish() {
 local_topology::entries_by_name local_topology::states() const {
   entries_by_name found;
   for (const auto& actor : actors_)
-    for (const auto& key : actor.handler.keys())
-      found[actor.definition.name].push_back({key, actor.handler.get(key)});
+    for (const auto& store : actor.handler.stores()) {
+      const auto is_default = store == worker::default_store;
+      if (!is_default && !actor.is_own)
+        continue;
+      const auto name = is_default ? actor.definition.name : actor.definition.name + '/' + store;
+      for (const auto& key : actor.handler.keys(store))
+        found[name].push_back({key, actor.handler.get(key, store)});
+    }
   return found;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/builtin/lua/trial_settings.hpp"
+#include "actors/worker/any_thread/crash_guard.hpp"
 
 #include <troupe/new_record.hpp>
 #include <troupe/test_handler.hpp>
@@ -38,7 +39,10 @@ public:
   };
   using entries_by_name = std::map<std::string, std::vector<entry>>;
 
-  /// Leaves out the actors whose type `types` lacks. Throws if one does not start.
+  /// Whether `types` has its type, and it is not a source that may read files or the network.
+  static bool runs(const actor_definition& actor, const application& types);
+
+  /// Leaves out the actors that it does not run. Throws if one does not start.
   local_topology(const std::vector<actor_definition>& actors, const application& types, clock_times times,
                  builtin::lua::trial_settings& scripts);
 
@@ -55,7 +59,7 @@ public:
   const entries_by_name& topics() const { return topics_; }
   const std::vector<failure>& failures() const { return failures_; }
   const std::vector<asked>& asks() const { return asks_; }
-  /// Of the actors that have a state, by actor.
+  /// By actor. The further stores of a program's own type are named ACTOR/STORE.
   entries_by_name states() const;
 
 private:
@@ -66,6 +70,7 @@ private:
     bool can_reply = false;
     /// An aggregate does not: its windows stay open to the end, and it compares its records' times with the real clock.
     bool follows_clock = true;
+    bool is_own = false; ///< its type is not built in
     bool is_finished = false;
   };
 
@@ -86,10 +91,12 @@ private:
   std::size_t spare_timers_; ///< how many more may fire
   std::list<running_actor> actors_;
   std::deque<message> pending_;
-  std::string origin_;
+  std::string origin_ = "the start";
+  std::string called_actor_; ///< the one whose code runs, or has run last
   entries_by_name topics_;
   std::vector<failure> failures_;
   std::vector<asked> asks_; ///< the id of an ask is its position
+  worker::crash_guard crash_guard_;
 };
 
 } // namespace troupe::command

@@ -62,8 +62,7 @@ application types_to_try(const config::topology& file, const std::shared_ptr<bui
     if (!program_types().types().contains(name))
       chosen.add(name, type);
   for (const auto& [name, type] : program_types().types())
-    if (type.traits_for({}).is_self_contained)
-      chosen.add(name, type);
+    chosen.add(name, type);
   return chosen;
 }
 
@@ -262,6 +261,14 @@ local_topology::clock_times clock_times_of(const try_arguments& arguments, const
   return {first == no_timestamp ? default_sample_time_ms : first.value(), real_ms};
 }
 
+std::string why_skipped(const actor_definition& actor, const application& types) {
+  if (types.types().contains(actor.type))
+    return "it has no inputs, and the sample takes the place of what it sends";
+  if (builtin_traits(actor))
+    return "the type " + actor.type + " may use files or the network";
+  return "this program lacks the type " + actor.type + "; run `try` with the program that has it";
+}
+
 int try_topology(const try_arguments& arguments, const streams& to) try {
   const auto file = load_cluster_file(arguments.file, arguments.request);
   if (!file) {
@@ -285,8 +292,8 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
     return report_usage(to, target.error());
   const auto* source = target ? target->source : nullptr;
   for (const auto& actor : definitions)
-    if (!types.types().contains(actor.type) && &actor != source)
-      report(to, "skipping actor " + actor.name + ", because the type " + actor.type + " may use files or the network");
+    if (!local_topology::runs(actor, types) && &actor != source)
+      report(to, "skipping actor " + actor.name + ", because " + why_skipped(actor, types));
   if (arguments.samples.empty() && ::isatty(STDIN_FILENO) != 0)
     report(to, "reading the sample from the terminal; end it with Ctrl-D");
   // What the actors log must not mix with the records.
@@ -311,11 +318,12 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
 void add_try_command(CLI::App& app, invocation& chosen) {
   static const std::map<std::string, input_kind> formats{{"lines", input_kind::lines},
                                                          {"json", input_kind::json_lines}};
-  auto* command = add_command(
-      app, "try",
-      "Run the built-in actors of a topology file on a sample, without a cluster.\n"
-      "Prints what reaches each topic, each reply and each failure. It calls no service and writes no file.",
-      "  troupe try logs.toml access.log\n  tail -n 100 app.log | troupe try logs.toml --topic lines\n");
+  auto* command =
+      add_command(app, "try",
+                  "Run the actors of a topology file on a sample, in one process without a cluster.\n"
+                  "Prints what reaches each topic, each reply and each failure. Built-in actors call no service and\n"
+                  "write no file. The types of your own program run as they are, except for their tasks.",
+                  "  troupe try logs.toml access.log\n  tail -n 100 app.log | troupe try logs.toml --topic lines\n");
   auto arguments = std::make_shared<try_arguments>();
   arguments->request.for_running_cluster = true;
   command->add_option("FILE", arguments->file, "TOML topology file")->required();

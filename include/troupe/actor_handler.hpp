@@ -19,6 +19,8 @@
 // To test the actor without a cluster, see <troupe/test_handler.hpp>.
 #pragma once
 
+#include "actors/scheduler/caf_mistakes.hpp"
+
 #include <troupe/handler.hpp>
 
 #include <caf/all.hpp>
@@ -46,13 +48,6 @@ caf::actor wake_handler(caf::actor lazy);
 struct spawning_handler final : any_handler {
   std::function<caf::actor(caf::actor_system&)> spawn;
 };
-
-template <class Code>
-concept has_one_signature = caf::detail::is_callable<Code>::value;
-
-template <class Behavior, class... Arguments>
-concept spawnable_with = has_one_signature<Behavior> &&(
-    caf::detail::spawnable<Behavior, caf::infer_impl_from_fun_t<Behavior>, const Arguments&...>());
 
 } // namespace detail
 
@@ -88,51 +83,3 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::context)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::timer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::window)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::started)
-
-// The rest matches only code that CAF cannot compile. It replaces up to a thousand lines of errors from CAF's templates
-// by one that says what to write.
-
-namespace troupe::detail {
-
-template <class T>
-concept unsendable = !caf::allowed_unsafe_message_type<T>::value && !caf::detail::is_serializable<T>::value;
-
-template <class T>
-struct message_element {
-  static_assert(!unsendable<T>,
-                "a CAF actor sends or returns a type T that CAF does not know. For a message between actors, write "
-                "`CAF_ALLOW_UNSAFE_MESSAGE_TYPE(T)` after T, outside any namespace. For the reply to an ask, write "
-                "`return troupe::encoded(value)`");
-};
-
-} // namespace troupe::detail
-
-namespace caf {
-
-template <troupe::detail::unsendable T>
-struct is_serializable_or_whitelisted<T> : troupe::detail::message_element<T> {
-  static constexpr bool value = true;
-};
-
-template <class Base, class... Ts>
-requires(troupe::detail::unsendable<Ts> || ...) class detail::tuple_vals_impl<Base, Ts...>
-    : public tuple_vals_impl<Base, unit_t> {
-public:
-  static_assert(((sizeof(troupe::detail::message_element<Ts>) > 0) && ...));
-
-  template <class... Values>
-  tuple_vals_impl(Values&&... /*values*/) {}
-};
-
-template <class Handler>
-requires(!troupe::detail::has_one_signature<Handler>) class trivial_match_case<Handler>
-    : public trivial_match_case<void (*)()> {
-public:
-  static_assert(troupe::detail::has_one_signature<Handler>,
-                "each handler of a CAF actor must name the types of its parameters, without `auto`: write "
-                "`[](const troupe::message& record, troupe::context& context) { ... }`");
-
-  trivial_match_case(Handler /*handler*/) : trivial_match_case<void (*)()>(nullptr) {}
-};
-
-} // namespace caf

@@ -195,7 +195,21 @@ template <class T>
 concept names_key_of = requires { typename key_of_result<T>; } || requires { &T::key_of; };
 
 template <class T>
-concept names_migrate = requires { &T::migrate; };
+concept names_migrate = requires { &T::migrate; } || requires(T& code, context& in) { code.migrate(1, in); };
+
+template <class T>
+concept names_retire = requires(T& code, context& in) { code.retire(in); };
+
+// These two are common names, so only a member that takes a timer or a window counts.
+template <class T>
+concept names_expired = requires(T& code, timer& due, context& in) { code.expired(due, in); }
+                        || requires(T& code, timer& due, context& in) { code.expired(in, due); }
+                        || requires(T& code, timer& due) { code.expired(due); };
+
+template <class T>
+concept names_closed = requires(T& code, window& done, context& in) { code.closed(done, in); }
+                       || requires(T& code, window& done, context& in) { code.closed(in, done); }
+                       || requires(T& code, window& done) { code.closed(done); };
 
 template <class T>
 concept reply_type = std::convertible_to<T, std::string_view> || has_codec<T> || std::is_empty_v<T>;
@@ -271,15 +285,21 @@ constexpr bool is_entity_handler = false;
 /// A member with one of these names and another signature would silently never be called.
 template <class T>
 void check_signatures() {
-  static_assert(has_key_of<T> || !names_key_of<T>,
-                "declare `troupe::new_key key_of(const troupe::message&)`, or rename key_of()");
-  static_assert(has_time_of<T> || !names_time_of<T>,
-                "declare `troupe::event_time time_of(const troupe::message&)`, or rename time_of()");
-  static_assert(migrates<T> || !names_migrate<T>, "declare `static constexpr int version` and `void migrate(int from, "
-                                                  "troupe::context&)`, or rename migrate()");
   static_assert(
-      retires<T> || !requires(T & code, context & in) { code.retire(in); },
-      "declare `bool retire(troupe::context&)`, or rename retire()");
+      has_key_of<T> || !names_key_of<T>,
+      "key_of() is never called: declare `troupe::new_key key_of(const troupe::message&)`, or rename key_of()");
+  static_assert(
+      has_time_of<T> || !names_time_of<T>,
+      "time_of() is never called: declare `troupe::event_time time_of(const troupe::message&)`, or rename time_of()");
+  static_assert(migrates<T> || !names_migrate<T>,
+                "migrate() is never called: declare `static constexpr int version` and `void migrate(int from, "
+                "troupe::context&)`, or rename migrate()");
+  static_assert(retires<T> || !names_retire<T>,
+                "retire() is never called: declare `bool retire(troupe::context&)`, or rename retire()");
+  static_assert(takes_timers<T> || !names_expired<T>,
+                "expired() is never called: declare `void expired(const troupe::timer&, troupe::context&)`");
+  static_assert(takes_windows<T> || !names_closed<T>,
+                "closed() is never called: declare `void closed(const troupe::window&, troupe::context&)`");
 }
 
 template <class T>

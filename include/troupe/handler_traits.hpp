@@ -48,7 +48,7 @@ struct handler_traits {
   bool has_late_output = false;
   /// Its outputs follow the order in which its calls end, not that of its input.
   bool sends_as_calls_end = false;
-  /// It uses nothing but topics and its own state, so `troupe try` may run it.
+  /// It uses nothing but topics and its own state, so `troupe try` runs it even if it is built in or a source.
   bool is_self_contained = false;
   /// The value of an open window begins with a line of JSON: the record that the window would send if it closed now.
   bool windows_show_results = false;

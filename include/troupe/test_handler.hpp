@@ -8,6 +8,10 @@
 // Time is virtual. If the handler throws, its call is discarded and the exception reaches the test. The definition's
 // `outputs` also name the actors that the handler may tell. For schemas and failures, use a test_cluster.
 //
+// A CAF actor runs in the test's thread, with the actors that it spawns, which must not be detached. Its delayed
+// messages follow the virtual time, which also passes while the actor defers a response. If the definition has no
+// `inputs`, the actor gets troupe::started, and then its turns in advance(). To ask an entity, it needs a test_cluster.
+//
 // A record takes the same steps as on a node. Reading a result counts as a quiet second for event time.
 #pragma once
 
@@ -87,6 +91,8 @@ public:
   std::optional<Value> get(const Key& key, std::string_view store = "state") const {
     return decoded<Value>(find(store, encoded(key)));
   }
+  /// The names of those that have entries, sorted.
+  std::vector<std::string> stores() const;
   /// Encoded and sorted.
   std::vector<std::string> keys(std::string_view store = "state") const;
 

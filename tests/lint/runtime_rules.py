@@ -11,6 +11,7 @@ SIMULATION = (
     "actors/testing/",
     "runtime/simulated/",
     "include/troupe/test_",
+    "actors/application/local_caf_handler.",
     "actors/application/test_handler.cpp",
 )
 
