@@ -56,6 +56,13 @@ struct partition_tally {
   void add(const std::string& topic, partition_id partition);
 };
 
+/// A node that runs a user's own program.
+struct program_status {
+  std::int32_t node = -1;
+  std::string name;    ///< of the node
+  std::string version; ///< empty: the program has set none
+};
+
 struct cluster_status {
   std::string cluster_id;
   std::int32_t controller = -1; // -1: none
@@ -71,8 +78,9 @@ struct cluster_status {
   std::vector<std::string> actor_problems{};
   std::vector<std::string> tier_problems{};
   std::vector<std::string> link_problems{};
-  std::vector<std::string> warnings{}; ///< they need an operator, but the cluster is healthy
-  std::vector<std::string> waiting{};  ///< why the first few of `leaderless` have no leader
+  std::vector<std::string> warnings{};    ///< they need an operator, but the cluster is healthy
+  std::vector<std::string> waiting{};     ///< why the first few of `leaderless` have no leader
+  std::vector<program_status> programs{}; ///< empty unless one of them has set a version
 };
 
 void count_topics(const std::vector<admin_client::topic_info>& topics, cluster_status& into);

@@ -101,18 +101,34 @@ std::vector<std::string> failed_links(mirror::overview all) {
   return failed;
 }
 
+std::vector<program_status> programs_of(const std::vector<worker::node_report>& workers) {
+  std::vector<program_status> programs;
+  for (const auto& report : workers)
+    if (!report.own_types.empty() || !report.program_version.empty())
+      programs.push_back({report.node, report.name, report.program_version});
+  if (std::ranges::all_of(programs, [](const program_status& one) { return one.version.empty(); }))
+    programs.clear();
+  std::ranges::sort(programs, {}, &program_status::node);
+  return programs;
+}
+
 /// The list is empty on Apache Kafka, and fails for a user who may not see the actors.
 void check_actors(admin_client& client, cluster_status& status) {
-  if (auto actors = admin_requests::list_actors(client); has_report(actors, "the actors", status) && !actors->empty())
-    if (auto workers = admin_requests::list_workers(client); has_report(workers, "the actors", status)) {
-      status.actor_problems = actor_problems(*workers, *actors);
-      if (status.actor_problems.empty() && status.missing.empty())
-        status.actor_problems = admin_requests::unassigned_instances(client, *actors, *workers);
-      for (const auto& [name, actor] : *actors)
-        std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client),
-                                                   known_traits(actor, *workers).value_or(handler_traits{})),
-                          std::back_inserter(status.warnings));
-    }
+  const auto actors = admin_requests::list_actors(client);
+  if (!has_report(actors, "the actors", status))
+    return;
+  const auto workers = admin_requests::list_workers(client);
+  if (workers)
+    status.programs = programs_of(*workers);
+  if (actors->empty() || !has_report(workers, "the actors", status))
+    return;
+  status.actor_problems = actor_problems(*workers, *actors);
+  if (status.actor_problems.empty() && status.missing.empty())
+    status.actor_problems = admin_requests::unassigned_instances(client, *actors, *workers);
+  for (const auto& [name, actor] : *actors)
+    std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client),
+                                               known_traits(actor, *workers).value_or(handler_traits{})),
+                      std::back_inserter(status.warnings));
 }
 
 std::string dead_letter_advice(const metadata::actor_definition& actor) {

@@ -4,8 +4,11 @@
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "config/text/quantity.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace troupe::command {
 
@@ -44,6 +47,22 @@ std::string admin_text(const operations::admin_status& admin) {
   if (!admin.version.empty())
     text += ", version " + admin.version;
   return admin.uptime_ms < 0 ? text : text + ", up " + uptime_text(admin.uptime_ms);
+}
+
+/// One row for each release, so two during a rollout.
+void add_program_rows(const std::vector<operations::program_status>& programs, text_table& table) {
+  std::map<std::string, std::vector<std::string>> nodes_by_version;
+  for (const auto& one : programs)
+    nodes_by_version[one.version].push_back(one.name.empty() ? std::to_string(one.node) : one.name);
+  for (const auto& [version, nodes] : nodes_by_version)
+    table.row({"program", printable((version.empty() ? "no version" : version) + " on " + strings::join(nodes, ", "))});
+}
+
+json program_as_json(const operations::program_status& program) {
+  json line{{"node", program.node}, {"name", program.name}};
+  if (!program.version.empty())
+    line["version"] = program.version;
+  return line;
 }
 
 json disk_as_json(const operations::disk_status& disk) {
@@ -98,6 +117,7 @@ std::string status_as_text(const operations::cluster_status& status) {
                            + operations::counted(status.partitions, "partition") + ", "
                            + std::to_string(status.leaderless.count) + " without a leader, "
                            + std::to_string(status.under_replicated.count) + " under-replicated"});
+  add_program_rows(status.programs, table);
   table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable, so corruption was not checked"});
   for (const auto& warning : operations::warnings_of(status))
     table.row({"warning", warning});
@@ -119,6 +139,8 @@ std::string status_as_json(const operations::cluster_status& status) {
             {"under_replicated", status.under_replicated.count}};
   if (status.admin)
     line["admin"] = admin_as_json(*status.admin);
+  if (!status.programs.empty())
+    line["programs"] = json_array(status.programs, program_as_json);
   line["problems"] = problems;
   if (auto warnings = operations::warnings_of(status); !warnings.empty())
     line["warnings"] = warnings;

@@ -141,7 +141,8 @@ void describe_workers(const operation_context& context, Result& into) {
          .has_tasks = report.has_tasks,
          .own_types = report.own_types,
          .level = report.level,
-         .traits = report.traits});
+         .traits = report.traits,
+         .program_version = report.program_version});
     for (const auto& instance : report.instances)
       add({.node = report.node, .instances = {instance}});
     for (const auto& standby : report.standbys)

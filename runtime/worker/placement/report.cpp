@@ -138,6 +138,8 @@ void to_json(nlohmann::json& out, const node_report& report) {
     out["messages"] = report.messages;
   if (!report.traits.empty())
     out["traits"] = report.traits;
+  if (!report.program_version.empty())
+    out["program_version"] = report.program_version;
   if (report.has_tasks)
     out["has_tasks"] = true;
 }
@@ -153,6 +155,7 @@ void from_json(const nlohmann::json& in, node_report& report) {
   report.own_types = in.value("own_types", std::vector<std::string>{});
   report.messages = in.value("messages", decltype(report.messages){});
   report.traits = in.value("traits", decltype(report.traits){});
+  report.program_version = in.value("program_version", std::string{});
   report.level = in.value("level", std::int16_t{0});
   report.has_tasks = in.value("has_tasks", false);
   report.crashed = in.value("crashed", std::vector<crashed_record>{});

@@ -123,6 +123,7 @@ struct node_report {
   std::int16_t level = 0;               ///< the highest metadata.version that its release supports
   /// By own type, unless they depend on an actor's options; see reported_traits.hpp.
   std::map<std::string, std::vector<std::string>> traits{};
+  std::string program_version{}; ///< by application::set_version(); may be empty
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };
