@@ -9,6 +9,6 @@ endif()
 include(private_lua)
 troupe_library(actors/builtin
   DEPENDS actors/typed_records actors/worker config runtime/base runtime/metadata runtime/record runtime/schema runtime/schema_client
-          runtime/postgres runtime/security runtime/worker
+          runtime/object_store runtime/postgres runtime/security runtime/worker
   LINK re2 ${TROUPE_CCTZ_LIBRARY} ${TROUPE_SIMDJSON_LIBRARY} ${TROUPE_XXHASH_LIBRARY} ${ZLIB_LIBRARY} ${TROUPE_LUA} ${CMAKE_DL_LIBS})
 target_include_directories(troupe_actors_builtin SYSTEM PRIVATE ${TROUPE_LIBPQ_INCLUDE_DIR})

@@ -3,69 +3,17 @@
 #include "actors/builtin/aggregate_actor.hpp"
 #include "actors/builtin/copy_actor.hpp"
 #include "actors/builtin/delay_actor.hpp"
+#include "actors/builtin/file_sink/file_sink.hpp"
 #include "actors/builtin/file_source.hpp"
 #include "actors/builtin/http_actor.hpp"
-#include "actors/builtin/line_writer.hpp"
 #include "actors/builtin/lua/lua_actor.hpp"
 #include "runtime/metadata/own_type.hpp"
 
 #include <troupe/application.hpp>
 
-#include <re2/re2.h>
-
 namespace troupe {
 
 namespace {
-
-using directory_list = std::vector<std::string>;
-
-auto& mark_store(context& in) { return in.store<std::string, std::string>("files"); }
-
-std::optional<builtin::file_mark> stored_mark(context& in, const std::string& key) {
-  auto text = mark_store(in).get(key);
-  return text ? std::optional{builtin::file_mark::parse(*text)} : std::nullopt;
-}
-
-void store_mark(context& in, const std::string& key, const builtin::file_mark& mark) {
-  if (stored_mark(in, key) != mark)
-    mark_store(in).put(key, mark.to_string());
-}
-
-class file_sink {
-public:
-  static constexpr bool ignores_event_time = true;
-
-  explicit file_sink(directory_list allowed) : allowed_(std::move(allowed)) {}
-
-  void start(context& in) {
-    auto path = in.option("path").value_or("");
-    RE2::GlobalReplace(&path, R"(\{partition\})", std::to_string(in.instance()));
-    key_separator_ = in.option("key_separator");
-    writer_.emplace(builtin::file_location{allowed_, path});
-    // By inode, because an instance may move to another machine and back.
-    if (in.is_exactly_once())
-      writer_->claim([&](std::uint64_t inode) { return stored_mark(in, std::to_string(inode)); });
-    else if (in.has_stores()) // a later change to exactly-once must not truncate to an outdated end
-      mark_store(in).for_each([&](auto&& key, auto&&) { mark_store(in).erase(key); });
-  }
-
-  void operator()(const message& input) {
-    if (key_separator_)
-      writer_->add(std::string{input.key()}.append(*key_separator_).append(input.value()));
-    else
-      writer_->add(input.value());
-  }
-
-  void flush(context& in) {
-    if (auto end = writer_->sync(); end && in.is_exactly_once())
-      store_mark(in, std::to_string(end->inode), *end);
-  }
-
-private:
-  directory_list allowed_;
-  std::optional<std::string> key_separator_;
-  std::optional<builtin::line_writer> writer_;
-};
 
 using builtin::node_permissions;
 using builtin::option_reader;
@@ -83,30 +31,16 @@ struct builtin_type {
   bool may_be_own = false; ///< as may_be_own_type()
 };
 
-template <class Actor>
-handler_type file_actor(const node_permissions& node) {
-  return handler_type::from([allowed = node.directories] { return Actor{allowed}; });
-}
-
 handler_type file_source_type(const node_permissions& node) {
-  return file_actor<builtin::file_source>(node).with_traits([](handler_traits& traits, const auto&) {
+  auto type = handler_type::from([allowed = node.directories] { return builtin::file_source{allowed}; });
+  return type.with_traits([](handler_traits& traits, const auto&) {
     traits.reads_files = true;
     traits.ignores_event_time = true;
   });
 }
 
-handler_type file_sink_type(const node_permissions& node) {
-  return file_actor<file_sink>(node).with_traits(
-      [](handler_traits& traits, const auto&) { traits.writes_files = true; });
-}
-
 void read_file_source_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
   builtin::file_source_options{read};
-}
-
-void read_file_sink_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
-  read.required_text("path");
-  read.text("key_separator");
 }
 
 const std::array<builtin_type, 7> builtin_types{{
@@ -124,7 +58,8 @@ const std::array<builtin_type, 7> builtin_types{{
     {script_type, topic_use::required, topic_use::optional, builtin::read_lua_options,
      [](const auto& node) { return builtin::script_type(node.directories); }, true},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_source_type},
-    {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_sink_type},
+    {"file_sink", topic_use::required, topic_use::none,
+     [](auto& read, const auto&) { builtin::file_sink_options{read}; }, builtin::file_sink_type},
 }};
 
 const builtin_type* find_builtin_type(std::string_view name) {
@@ -171,15 +106,21 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
 }
 
 /// Only a warning, because a node can also get the option from its environment.
-void warn_of_forbidden_url(config::topology& file, const config::actor_entry& entry) {
+void warn_of_forbidden_access(config::topology& file, const config::actor_entry& entry) {
   const auto& actor = entry.definition;
-  for (const auto& node : file.nodes)
-    if ((node.is_broker() || node.is_worker_only())
-        && (actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0)
-        && !node_permissions{node}.allows(actor.options.at("url")))
-      return file.warnings.push_back({entry.places.of("options.url"),
-                                      "actor '" + actor.name + "' cannot run on node " + node.name,
-                                      "add its URL to the node's allowed_urls"});
+  for (const auto& node : file.nodes) {
+    const auto is_named = actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0;
+    if (!is_named || !(node.is_broker() || node.is_worker_only()))
+      continue;
+    const node_permissions permitted{node};
+    const auto summary = "actor '" + actor.name + "' cannot run on node " + node.name;
+    if (actor.options.contains("url") && !permitted.allows(actor.options.at("url")))
+      return file.warnings.push_back(
+          {entry.places.of("options.url"), summary, "add its URL to the node's allowed_urls"});
+    if (actor.options.contains("directory") && permitted.directories.empty())
+      return file.warnings.push_back(
+          {entry.places.of("options.directory"), summary, "list a directory above it in the node's file_directories"});
+  }
 }
 
 } // namespace
@@ -258,8 +199,8 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
   actor.options = read.stored();
   file.builtin_actors.insert(actor.name);
   file.option_levels[actor.name] = read.levels();
-  if (actor.type == "http" && file.declares_nodes && actor.options.contains("url"))
-    warn_of_forbidden_url(file, entry);
+  if (actor.type != script_type && file.declares_nodes) // a script's options mean nothing to a node
+    warn_of_forbidden_access(file, entry);
   return {};
 }
 

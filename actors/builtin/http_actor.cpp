@@ -71,9 +71,8 @@ private:
       return input.has_value() && options_->endpoint.sends_text() ? input.value<decoded_text>().text
                                                                   : std::string{input.value()};
     } catch (const schema_unavailable& thrown) {
-      // A registry that is down or misconfigured is worth waiting for. The error names this option if there is none.
-      if (!in.has_dead_letter_topic()
-          || std::string_view{thrown.what()}.find("schema_registry_listener") == std::string_view::npos)
+      // A registry that is down or misconfigured is worth waiting for.
+      if (!in.has_dead_letter_topic() || !has_no_registry(thrown))
         throw;
       throw decode_error{"text", input.value(), std::string{thrown.what()} + "; for binary values, set content_type"};
     }

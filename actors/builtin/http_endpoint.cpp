@@ -2,6 +2,7 @@
 
 #include "actors/builtin/credential_file.hpp"
 #include "config/node/allowed_url.hpp"
+#include "config/node/store_settings.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/strings.hpp"
@@ -155,7 +156,8 @@ void check_url_option(option_reader& read, const std::string& url) {
 
 } // namespace
 
-node_permissions::node_permissions(const config::node_options& node) {
+node_permissions::node_permissions(const config::node_options& node)
+    : name(node.name), store(config::store_settings_of(node)) {
   for (auto directory : metadata::split_list(node.file_directories))
     if (!directory.empty())
       directories.emplace_back(directory);

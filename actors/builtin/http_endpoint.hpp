@@ -4,6 +4,7 @@
 #include "actors/builtin/http_headers.hpp"
 #include "actors/builtin/http_statuses.hpp"
 #include "actors/builtin/record_fields.hpp"
+#include "runtime/object_store/open_store.hpp"
 
 namespace troupe::builtin {
 
@@ -13,6 +14,8 @@ struct node_permissions {
 
   bool allows(const std::string& url) const;
 
+  std::string name;
+  objects::store_settings store; ///< its `url` is the node's own, or empty
   std::vector<std::string> directories;
   std::vector<std::string> urls; ///< as security::comparable_url() writes them
 };

@@ -23,7 +23,8 @@ user_file line_writer::open() const {
   return file;
 }
 
-void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64_t)>& committed) {
+void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64_t)>& committed,
+                        unknown_content unknown) {
   if (::flock(file_.descriptor(), LOCK_EX | LOCK_NB) != 0)
     throw std::runtime_error{file_.path()
                              + " is in use by another instance: with exactly-once, put {partition} in the "
@@ -31,13 +32,14 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
   committed_ = committed;
   if (auto end = committed(file_.status().st_ino); end && file_.matches(*end))
     return file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
-  if (file_.status().st_size == 0)
+  if (file_.status().st_size == 0 || unknown == unknown_content::keep)
     return;
   auto directory = location_.directory().descriptor();
   auto old_name = location_.name();
   for (auto number = 1; location_.open(old_name, O_RDONLY); ++number)
     old_name = location_.name() + ".old-" + std::to_string(number);
   file_.check(::renameat(directory, location_.name().c_str(), directory, old_name.c_str()), "rename");
+  old_name_ = location_.directory().path() + '/' + old_name;
   file_ = open();
   claim(committed);
 }
@@ -82,7 +84,7 @@ std::optional<file_mark> line_writer::sync() {
     return std::nullopt;
   write_buffer();
   file_.check(::fdatasync(file_.descriptor()), "sync");
-  return file_.mark(file_.status().st_size);
+  return end();
 }
 
 } // namespace troupe::builtin

@@ -133,6 +133,10 @@ bool is_ask(const message& input, const context& in) {
   return header && worker::ask_id_of(*header, in.name());
 }
 
+bool has_no_registry(const schema_unavailable& thrown) {
+  return std::string_view{thrown.what()}.find("schema_registry_listener") != std::string_view::npos;
+}
+
 void erase_header(outgoing_message& record, std::string_view name) {
   std::erase_if(record.headers, [name](const message_header& header) { return header.key == name; });
 }

@@ -70,6 +70,8 @@ private:
 inline bool is_inside_value(const field_path& field) { return !field.is_on_key && !field.steps.empty(); }
 /// Whether a caller has sent the record as an ask to this actor.
 bool is_ask(const message& input, const context& in);
+/// Whether no registry is configured at all, so that waiting for one would not help.
+bool has_no_registry(const schema_unavailable& thrown);
 void erase_header(outgoing_message& record, std::string_view name);
 
 } // namespace troupe::builtin

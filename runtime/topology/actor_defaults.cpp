@@ -18,6 +18,14 @@ void default_guarantee(metadata::actor_definition& actor, const defaults_context
     actor.guarantee.default_to(metadata::actor_guarantee::exactly_once);
 }
 
+/// Each commit of a sink that rolls files ends a gzip member, and small members hardly compress.
+void default_commit_interval(metadata::actor_definition& actor, const defaults_context& context) {
+  constexpr std::int64_t rolling_commit_interval_ms = 1'000;
+  const auto rolls_files = context.traits && context.traits->writes_files && context.traits->acts_exactly_once;
+  if (rolls_files && !actor.has_commit_interval())
+    actor.commit_interval_ms = rolling_commit_interval_ms;
+}
+
 void default_retries(metadata::actor_definition& actor, const defaults_context& context) {
   if (actor.is_queue() && !actor.max_attempts.is_set() && context.level >= metadata::metadata_level::failed_jobs_topics)
     actor.retry_for_ms.default_to(metadata::default_retry_for_ms);
@@ -69,6 +77,7 @@ void default_unknown_zones(metadata::actor_definition& actor, const defaults_con
 
 metadata::actor_definition with_defaults(metadata::actor_definition declared, const defaults_context& context) {
   default_guarantee(declared, context);
+  default_commit_interval(declared, context);
   default_retries(declared, context);
   default_on_gap(declared, context);
   default_upstream_wait(declared, context);

@@ -50,6 +50,10 @@ std::vector<std::string> discards_of_options(const actor_transition& change) {
   std::vector<std::string> losses;
   if (old_traits.takes_timers && !new_traits.takes_timers)
     losses.emplace_back("it no longer has `expired`, so each timer that is still set fails when it is due");
+  if (old_traits.writes_files && old_traits.retires && !new_traits.retires)
+    losses.push_back("it abandons the lines that are not in a file yet; first stop its input, and wait until `troupe "
+                     "actor describe "
+                     + after.name + "` shows no open or sealed bytes");
   if (const auto key = new_traits.key_option; !key.empty() && option_value(before, key) != option_value(after, key))
     losses.push_back(
         "its state, timers and dead letters, and the records that it has already read, keep their former keys; " + reset

@@ -440,6 +440,8 @@ ROOMS = {
         "runtime/worker:public",
     ],
     "actors/builtin": [
+        "runtime/object_store",
+        "runtime/record:compression",
         "runtime/record:builder",
         "runtime/security:crypto",
         "runtime/security:text",

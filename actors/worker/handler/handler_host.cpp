@@ -11,6 +11,7 @@
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/memory/free_memory.hpp"
+#include "runtime/worker/placement/wrong_node.hpp"
 #include "runtime/worker/state/run_id.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/invariants.hpp"
@@ -97,6 +98,9 @@ private:
       run_or_refuse();
     } catch (const broken_invariant&) {
       throw;
+    } catch (const wrong_node& thrown) {
+      self_->send(settings_.owner, caf::leave_atom_v);
+      on_retry(thrown);
     } catch (const retry_later& thrown) {
       on_retry(thrown);
     } catch (const decode_error& thrown) {

@@ -69,6 +69,9 @@ public:
         [this](input_scanned& result) { progress_.add(std::move(result)); },
         [this](drain_calls) { drain(caf::actor_cast<caf::actor>(self_->current_sender())); },
         [this](event_time_active) { progress_.follow_others(); },
+        [this](caf::leave_atom) {
+          caf::anon_send(caf::actor_cast<caf::actor>(settings_.parent), caf::leave_atom_v, settings_.number);
+        },
         [this](freeze_input) { freeze(); },
         [this](finish_work) { finish(); },
     };

@@ -24,6 +24,7 @@ namespace {
 constexpr std::int64_t instance_backoff_max_ms = 2'000;
 /// Each announcement is a rebalance, so those of many standbys are gathered.
 constexpr std::chrono::milliseconds standby_announcement_delay{250};
+constexpr std::chrono::minutes refusal_memory{10};
 constexpr std::int64_t leave_timeout_ms = 1'000;
 
 /// For the instances, which run on other threads.
@@ -94,6 +95,7 @@ public:
             self_->send(found->second.running, std::move(asked));
         },
         [this](caf::update_atom, const std::string& why) { step_aside(why); },
+        [this](caf::leave_atom, std::int32_t number) { refuse(number); },
         [this](caf::migrate_atom, std::int32_t number) { restart_on_disk(number); },
         [this](caf::open_atom) { failed_topic_.open(*shared_image_->get()); },
         [this](const survey_query& query) { surveys_.request(query); },
@@ -182,6 +184,20 @@ private:
     announce();
     supervision::run_after(self_, std::chrono::milliseconds{message_memory_ms}, [this] {
       is_outdated_ = false;
+      announce();
+    });
+  }
+
+  /// One instance moves to a node that has not refused it. This one may get it again later, because the cause may have
+  /// ended.
+  void refuse(std::int32_t number) {
+    if (!refused_.insert(number).second)
+      return;
+    spdlog::warn("actor {}: instance {} cannot run on this node: moving it to any other", actor_->definition.name,
+                 number);
+    announce();
+    supervision::run_after(self_, refusal_memory, [this, number] {
+      refused_.erase(number);
       announce();
     });
   }
@@ -276,7 +292,7 @@ private:
       if (!is_finishing_)
         self_->send(member_, client::request_rebalance{
                                  announce_version(actor_->version()).append(is_outdated_ ? outdated_word : "")
-                                 + to_words(list)});
+                                 + to_words(list) + refusal_words(refused_)});
     });
   }
 
@@ -440,6 +456,7 @@ private:
                       {[this] { on_topics_checked(); }, [this](const error& why) { finish(why); },
                        [this] { return has_joined(); }, [this] { return is_finishing_; }}};
   std::set<std::int32_t> standby_for_;
+  std::set<std::int32_t> refused_;
   standbys standbys_{self_, children_, actor_, [this] { announce(); }};
   stall_watch stalls_{self_, *actor_, {[this] { return shared_image_->get(); }, [this] { return watched_inputs(); }}};
   survey_batcher surveys_{self_, *actor_};
