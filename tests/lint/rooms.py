@@ -611,6 +611,7 @@ PUBLIC = {
 # They hold plain types that the API's signatures name. Add neither the metadata image nor the messages of an actor.
 INSTALLED = {
     "actors/interface": "cluster_handles",
+    "actors/scheduler": "caf_mistakes",
     "runtime/base": "bytes clock cursor limits named near_word random types",
     "runtime/metadata": "actor_definition configs/config_option defaulted security_types",
     "runtime/record": "batch_format batch_view compression record_view",
