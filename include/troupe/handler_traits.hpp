@@ -68,6 +68,8 @@ struct handler_traits {
   /// It keeps another system in step with its commits. The actor is always exactly-once, and has a context::run_id().
   /// Each start() follows a commit by that very instance, so an instance that was replaced does not get there.
   bool acts_exactly_once = false;
+  /// It is a source that calls context::report_progress(). Later actors wait for it even while it cannot start.
+  bool reports_progress = false;
   bool retires = false; ///< it has retire()
   /// What a pause costs, such as "its replication slot holds WAL while it is paused".
   std::string_view pause_note{};

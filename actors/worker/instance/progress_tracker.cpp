@@ -50,10 +50,11 @@ std::optional<wall_instant> source_reached(const call_state& state) {
   return wall_instant{state.reached_ms};
 }
 
-/// A source of files is awaited before its first report too, because it may fail to start until they can be read.
+/// Such a source is awaited before its first report too, because it may fail to start until it can read.
 std::optional<wall_instant> awaited_progress(const call_state& state, const handler_traits& traits) {
   constexpr wall_instant nothing_read{1};
-  return traits.reads_files ? source_reached(state).value_or(nothing_read) : source_reached(state);
+  const auto will_report = traits.reads_files || traits.reports_progress;
+  return will_report ? source_reached(state).value_or(nothing_read) : source_reached(state);
 }
 
 } // namespace
