@@ -1,5 +1,6 @@
 // troupe cluster upgrade: finalizes a rolling upgrade by raising every feature to the newest level.
 #include "actors/operations/tier/borrowed_objects.hpp"
+#include "actors/operations/tier/first_backups.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -55,12 +56,13 @@ result<upgrade_plan> plan_upgrade(admin_client& client) {
   return changes;
 }
 
-/// The data that the cluster starts to copy once the upgrade is final.
-std::vector<std::string> upgrade_notes(admin_client& client, const upgrade_plan& changes) {
-  constexpr auto copying_level = static_cast<std::int16_t>(metadata::metadata_level::copied_restores);
+bool reaches(const upgrade_plan& changes, metadata::metadata_level gate) {
   const auto level = changes.find(std::string{metadata::metadata_version_feature});
-  if (level == changes.end() || level->second.from >= copying_level || level->second.to < copying_level)
-    return {};
+  const auto number = static_cast<std::int16_t>(gate);
+  return level != changes.end() && level->second.from < number && level->second.to >= number;
+}
+
+std::vector<std::string> borrowing_notes(admin_client& client) {
   std::vector<std::string> notes;
   for (const auto& topic : operations::borrowing_topics(
            admin_requests::describe_tiers(client, std::nullopt).value_or(admin_requests::tier_overview{})))
@@ -68,6 +70,18 @@ std::vector<std::string> upgrade_notes(admin_client& client, const upgrade_plan&
                     + operations::bytes_for_people(static_cast<double>(topic.remote_bytes))
                     + " in the object store. After the upgrade it copies what it borrows within this cluster; objects "
                       "of other clusters wait for `troupe tier copy`");
+  return notes;
+}
+
+/// The data that the cluster starts to copy or upload once the upgrade is final.
+std::vector<std::string> upgrade_notes(admin_client& client, const upgrade_plan& changes) {
+  std::vector<std::string> notes;
+  if (reaches(changes, metadata::metadata_level::copied_restores))
+    notes = borrowing_notes(client);
+  if (!reaches(changes, metadata::metadata_level::backups_of_every_topic))
+    return notes;
+  if (auto note = operations::first_backups_text(client); !note.empty())
+    notes.push_back(std::move(note));
   return notes;
 }
 

@@ -27,8 +27,7 @@ config::mistakes notes_on_missing_backups(const config::topology& file) {
            .what = (names.size() == 1 ? "topic '" + names.front() + "' has"
                                       : "topics '" + strings::join(names, "', '") + "' have")
                    + " no backup in the object store",
-           .hint = "a restore brings back only tiered and compacted topics with their records; set "
-                   "remote.storage.enable = true on those whose records matter",
+           .hint = "remote.log.copy.disable = true stops a topic's uploads; remove it from those whose records matter",
            .is_note = true}};
 }
 

@@ -109,7 +109,7 @@ std::string tier_lag_text(std::int64_t lag_ms) { return std::to_string(lag_ms / 
 
 std::string tier_topics_text(const admin_requests::tier_overview& overview) {
   if (overview.topics.empty())
-    return "No topic uses the object store: set remote.storage.enable=true on a topic.\n";
+    return "No topic uses the object store.\n";
   text_table table;
   table.row({"TOPIC", "KIND", "PARTITIONS", "REMOTE", "PENDING", "UPLOAD LAG", "STATE"});
   for (const auto& [name, topic] : overview.topics) {
@@ -171,8 +171,10 @@ std::string tier_notes_text(const admin_requests::tier_overview& overview,
   for (const auto& topic : operations::borrowing_topics(overview))
     text += "Note: " + operations::borrowing_text(topic) + ".\n";
   if (!without_backup.empty())
-    text += "Note: these topics have no backup, so a restore brings them back empty: "
-            + strings::join(without_backup, ", ") + ". Set remote.storage.enable=true on those whose records matter.\n";
+    text +=
+        "Note: these topics have no backup, so a restore brings them back empty: " + strings::join(without_backup, ", ")
+        + ". A topic has none with remote.log.copy.disable=true, or until `troupe cluster upgrade` has finalized "
+          "0.10.0.\n";
   return text.empty() ? text : '\n' + text;
 }
 

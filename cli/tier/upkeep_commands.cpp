@@ -18,7 +18,7 @@ struct upkeep_arguments : operations::upkeep_choices {
   store_arguments store;
   bool is_dry_run = false;
   bool is_confirmed = false;
-  bool is_forced = false;
+  operations::ownership_choices ownership;
   bool is_json = false;
 };
 
@@ -224,22 +224,24 @@ std::string ownership_text(const operations::ownership_plan& plan) {
     for (const auto& folder : folders)
       table.row({name, folder});
   return table.str()
-         + "\nThese topics will delete the objects in these folders when they no longer need them. The source must\n"
-           "never run again, no other cluster may use them, and they cannot be restored a second time.\n";
+         + "\nThese topics will delete the objects in these folders when they no longer need them.\nCluster "
+         + plan.source
+         + " must never run again, no other cluster may use the objects,\n"
+           "and they cannot be restored a second time.\n";
 }
 
 int run_ownership(const upkeep_command& run, json& summary) {
-  auto plan = operations::plan_ownership(run, run.given.is_forced);
+  auto plan = operations::plan_ownership(run, run.given.ownership);
   if (!plan)
     return plan.error() == errc::invalid_argument ? report_usage(run.to, plan.error()) : report(run.to, plan.error());
-  summary = {{"folders", plan->accepted}, {"refusals", plan->refusals}, {"changed", 0}};
+  summary = {{"source", plan->source}, {"folders", plan->accepted}, {"refusals", plan->refusals}, {"changed", 0}};
   run.to.out << ownership_text(*plan);
   auto code = int{exit_done};
   for (const auto& refusal : plan->refusals)
     code = report(run.to, refusal);
   if (auto early = end_before_change(run, code, !plan->accepted.empty(), plan->accepted.empty()))
     return *early;
-  if (auto now = run.given.is_confirmed ? plan : operations::plan_ownership(run, run.given.is_forced);
+  if (auto now = run.given.is_confirmed ? plan : operations::plan_ownership(run, run.given.ownership);
       !now || now->accepted != plan->accepted)
     return report(run.to, "nothing was changed, because the checks no longer give that result; run the command again");
   std::size_t count = 0;
@@ -256,13 +258,17 @@ int run_ownership(const upkeep_command& run, json& summary) {
 
 void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
   auto owner = std::make_shared<upkeep_arguments>();
-  add_upkeep_command(tier, chosen, "own",
-                     "Let restored topics delete their source's objects when they no longer need them. Only for\n"
-                     "a source that is gone for good. Refuses a source from which another topic still borrows.",
-                     run_ownership, "--topic orders", owner)
-      ->add_flag("--force", owner->is_forced,
-                 "Accept a source whose newest snapshot is less than "
-                     + std::to_string(operations::source_silence_minutes) + " minutes old");
+  auto* own = add_upkeep_command(
+      tier, chosen, "own",
+      "Let the topics that were restored from one cluster delete its objects when they no longer need them.\n"
+      "Only for a source that is gone for good. Refuses a source from which another topic still borrows.",
+      run_ownership, "--topic orders", owner);
+  own->add_option("--source", owner->ownership.source,
+                  "The cluster whose objects are deleted; needed if the topics were restored from several")
+      ->type_name("ID");
+  own->add_flag("--force", owner->ownership.is_forced,
+                "Accept that cluster although its newest snapshot is less than "
+                    + std::to_string(operations::source_silence_minutes) + " minutes old");
   auto choice = std::make_shared<upkeep_arguments>();
   auto* attach =
       add_upkeep_command(tier, chosen, "attach",

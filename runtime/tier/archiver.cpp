@@ -1,6 +1,7 @@
 #include "runtime/tier/archiver.hpp"
 
 #include "runtime/tier/history.hpp"
+#include "runtime/tier/source_manifest.hpp"
 
 namespace troupe::tier {
 
@@ -38,7 +39,7 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   state_ = committed;
   goal_ = goal;
   goal_.is_eager |= state_->end < repaired_end_;
-  sweeper_.set_removes_restored(goal.removes_restored);
+  sweeper_.set_owned_source(goal.owned_source);
   sweeper_.set_may_remove(goal.may_remove);
   settle_proposal();
   schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
@@ -215,8 +216,19 @@ bool archiver::defers_trimming() const { return trim_at_ms_ && ports_.now_ms() <
 void archiver::change_kind() {
   if (log_.is_deleting()) // the new state would bring those records back
     return;
-  auto start = std::max(log_.log_start(), state_->kind == tier_kind::backup ? offset{0} : state_->start);
+  // A backup follows the log's start, so the log must first drop what the end of tiering has deleted.
+  if (state_->kind == tier_kind::none && goal_.kind == tier_kind::backup && log_.log_start() < state_->start)
+    return;
   wanted_start_ = offset{0};
+  if (can_tier_backup()) {
+    auto next = *state_;
+    next.kind = tier_kind::tiered;
+    next.sequence = next_sequence();
+    next.raise_start(log_.log_start(), log_.epoch_at(log_.log_start() - 1));
+    propose(std::move(next));
+    return;
+  }
+  auto start = std::max(log_.log_start(), state_->kind == tier_kind::backup ? offset{0} : state_->start);
   propose({.kind = goal_.kind,
            .sequence = next_sequence(),
            .start = start,
@@ -224,6 +236,14 @@ void archiver::change_kind() {
            .last_epoch = log_.epoch_at(start - 1),
            .manifest = state_->manifest,
            .history = succession_.next_history()});
+}
+
+// The objects of a log that was never compacted are those that tiering would upload again.
+bool archiver::can_tier_backup() const {
+  if (state_->kind != tier_kind::backup || goal_.kind != tier_kind::tiered || !succession_.is_settled())
+    return false;
+  return known_manifest() && !needs_rewrite() && manifest_->compacted_end == offset{0}
+         && state_->start <= log_.log_start() && log_.log_start() < state_->end;
 }
 
 // A claim changes nothing that a restore reads, so a start of the cluster writes no head. That lasts until the history
@@ -279,12 +299,29 @@ void archiver::load_committed_manifest() {
   }
   load_manifest(ports_.store, key, [this, done = pacer_.then<manifest>(adopt)](result<manifest> loaded) {
     is_manifest_lost_ = !loaded && is_damage(loaded.error());
+    const auto needs_source = state_->has_records() && (state_->is_tiered() || !continues(log_, *state_));
     if (!is_manifest_lost_)
       done(std::move(loaded));
+    else if (is_restored() && needs_source)
+      follow_source(done);
     else if (state_->is_tiered() && state_->has_records()) // which the log cannot supply again
       done(fail(loaded.error().code, loaded.error().detail + "; `troupe tier repair` lists the objects again"));
     else
       done(manifest{});
+  });
+}
+
+// A source that is running removes each manifest soon after its next upload.
+void archiver::follow_source(const objects::completion<manifest>& done) {
+  load_source_manifest(ports_.store, *state_, [this, done](result<manifest> found) {
+    // The part of a backup that is already loaded may have values whose tombstones the source has removed since.
+    const auto is_partly_loaded = !state_->is_tiered() && log_.log_start() < log_.log_end();
+    if (found && is_partly_loaded && log_.log_end() < found->compacted_end)
+      found = fail(errc::not_found, "the source has compacted its backup while this partition was loading it");
+    is_manifest_lost_ = !found;
+    if (!found && is_damage(found.error()) && state_->is_tiered())
+      found.error().detail += "; put it back, or run `troupe tier repair`";
+    done(std::move(found));
   });
 }
 
@@ -360,8 +397,9 @@ bool archiver::is_upload_due() const {
   if (!is_pending || are_records_due())
     return is_pending;
   auto ready_bytes = log_.size_above(state_->end).estimated_bytes - log_.size_above(goal_.stable_end).estimated_bytes;
-  return state_->is_tiered()
-         && (ready_bytes >= ports_.options.object_bytes || (goal_.is_urgent && now_ms >= urgent_at_ms_));
+  if (!state_->is_tiered()) // compaction may yet remove most of what is ready
+    return !goal_.is_compacted && ready_bytes >= ports_.options.object_bytes;
+  return ready_bytes >= ports_.options.object_bytes || (goal_.is_urgent && now_ms >= urgent_at_ms_);
 }
 
 bool archiver::are_records_due() const {

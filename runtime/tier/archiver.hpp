@@ -39,7 +39,8 @@ struct archiver_start {
 struct archiver_goal {
   metadata::tier_kind kind = metadata::tier_kind::none;
   bool uploads = true;
-  bool removes_restored = false;
+  bool is_compacted = true;   ///< matters only for a backup
+  std::string owned_source{}; ///< the folder of the topic whose objects it removes too; empty: none
   storage::retention_limits retention{};
   offset stable_end{0};   ///< durable, committed and free of open transactions
   offset start{0};        ///< DeleteRecords asks for it
@@ -95,6 +96,7 @@ private:
   void take_step();
   void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
   void change_kind();
+  bool can_tier_backup() const;
   void skip_sequences();
   bool is_ready_to_write() const {
     return goal_.is_leading && !goal_.is_held && goal_.owns_store && succession_.is_settled();
@@ -104,6 +106,7 @@ private:
   bool may_sweep() const;
   void watch_other_heads();
   void load_committed_manifest();
+  void follow_source(const objects::completion<manifest>& done);
   void write_head();
   void note_start(offset start);
   bool defers_trimming() const;

@@ -48,7 +48,7 @@ archiver::upload_ptr archiver::new_upload(bool with_data) {
       work->draft.replace(original, copy);
   }
   // Compaction, here or on the replica that this one copied, may have removed a key in favour of any later record.
-  if (state_->kind == tier_kind::backup)
+  if (state_->kind == tier_kind::backup && goal_.is_compacted)
     work->commit_end = goal_.stable_end;
   return work;
 }
@@ -58,6 +58,7 @@ void archiver::begin_upload(bool with_data) {
   work->is_rewrite = with_data && needs_rewrite();
   if (work->is_rewrite) {
     work->draft.restart(log_.log_start(), log_.compacted_end());
+    work->commit_end = goal_.stable_end; // it replaces the old copy, so it must not end below that
     rewrite_at_ms_ = ports_.now_ms() + ports_.options.upload_interval_ms;
     // The commits of its pauses must stay below its sequence, or the sweeper would take its objects for orphans.
     auto objects = log_.size_above(log_.log_start()).estimated_bytes / ports_.options.object_bytes;

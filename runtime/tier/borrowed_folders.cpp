@@ -1,5 +1,6 @@
 #include "runtime/tier/borrowed_folders.hpp"
 
+#include "runtime/metadata/restored_origin.hpp"
 #include "runtime/tier/history.hpp"
 
 #include <algorithm>
@@ -54,6 +55,13 @@ private:
 };
 
 } // namespace
+
+std::string source_folder_of(const metadata::topic& restored) {
+  const auto origin = restored.configs.find(metadata::restored_from_key);
+  if (origin == restored.configs.end() || !is_partition_folder(origin->second + "/0/"))
+    return {};
+  return origin->second + '/';
+}
 
 bool may_borrow(const metadata::tier_state& state, const std::string& folder) {
   if (!state.has_records())

@@ -1,11 +1,16 @@
 // Finds the folders of other partitions in which a partition's state has objects.
 #pragma once
 
+#include "runtime/metadata/image.hpp"
 #include "runtime/tier/catalog.hpp"
 
 namespace troupe::tier {
 
 using folder_set = std::set<std::string>;
+
+/// The folder of the topic that this one was restored from, or nothing. A manifest can also name the folders of that
+/// topic's own sources, but a restored topic never deletes anything there.
+std::string source_folder_of(const metadata::topic& restored);
 
 /// Whether the state of the partition in `folder` may lead to other folders. If not, its manifest need not be read.
 bool may_borrow(const metadata::tier_state& state, const std::string& folder);

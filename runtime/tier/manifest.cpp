@@ -89,11 +89,6 @@ std::string manifest::key_of(const part& one) const {
   return object_key(folders.at(one.folder), one.id, one.is_page ? page_suffix : data_suffix);
 }
 
-std::string manifest::source_folder(const std::string& own_folder) const {
-  const auto own = std::ranges::find(folders, own_folder);
-  return own == folders.begin() || own == folders.end() ? std::string{} : *(own - 1);
-}
-
 std::optional<bool> manifest::outcome_of(producer_id producer, offset first) const {
   auto found = std::ranges::find(unfinished, producer, &unfinished_transaction::producer);
   return found != unfinished.end() && found->first == first ? std::optional{found->commits} : std::nullopt;

@@ -40,9 +40,7 @@ struct unfinished_transaction {
 };
 
 struct manifest {
-  /// Entries are only ever appended, because pages refer to them. The last one is the folder of the partition that
-  /// wrote the manifest. After a restore, the one before it is that of the source, and the others are the source's
-  /// sources.
+  /// The partition's own folder and, after a restore, those of its sources. Entries are only ever appended.
   std::vector<std::string> folders{};
   part_list parts{};
   std::vector<storage::epoch_start> epochs{};
@@ -50,9 +48,6 @@ struct manifest {
   std::vector<unfinished_transaction> unfinished{}; ///< since metadata.version 10
 
   std::string key_of(const part& one) const;
-  /// The folder of the partition that the one in `own_folder` was restored from. Empty if it was not restored, or has
-  /// not written this manifest.
-  std::string source_folder(const std::string& own_folder) const;
   /// Whether that unfinished transaction was committed; nothing if it is not listed.
   std::optional<bool> outcome_of(producer_id producer, offset first) const;
   bool covers(const metadata::tier_state& state) const {

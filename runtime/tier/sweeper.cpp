@@ -62,7 +62,8 @@ objects::completion<T> sweeper::search_step(Next next) {
 
 // Another topic of this cluster removes its own objects, and after its deletion the topic_purge does.
 bool sweeper::may_remove_from(const std::string& key) const {
-  return key.starts_with(folder_) || (removes_restored_ && !key.starts_with(cluster_folder_of_key(folder_)));
+  const auto is_of_source = !owned_source_.empty() && key.starts_with(owned_source_);
+  return key.starts_with(folder_) || (is_of_source && !key.starts_with(cluster_folder_of_key(folder_)));
 }
 
 void sweeper::discard(std::string key) {
@@ -70,7 +71,15 @@ void sweeper::discard(std::string key) {
     garbage_.push_back({std::move(key), ports_.now_ms() + ports_.options.grace_ms()});
 }
 
-void sweeper::search_soon() { search_at_ms_ = std::min(search_at_ms_, ports_.now_ms() + ports_.options.grace_ms()); }
+void sweeper::search_soon() {
+  is_search_requested_ = true;
+  search_at_ms_ = std::min(search_at_ms_, ports_.now_ms() + ports_.options.grace_ms());
+}
+
+void sweeper::search_now() {
+  is_search_requested_ = true;
+  search_at_ms_ = 0;
+}
 
 void sweeper::start_over() {
   garbage_.clear();
@@ -79,9 +88,10 @@ void sweeper::start_over() {
   search_soon();
 }
 
-void sweeper::set_removes_restored(bool removes) {
-  if (std::exchange(removes_restored_, removes) == removes)
+void sweeper::set_owned_source(const std::string& folder) {
+  if (folder == owned_source_)
     return;
+  owned_source_ = folder;
   search_soon();
   std::erase_if(garbage_, [this](const garbage& one) { return !one.key.starts_with(folder_); });
 }
@@ -89,7 +99,7 @@ void sweeper::set_removes_restored(bool removes) {
 void sweeper::set_may_remove(bool may_remove) {
   may_remove_ = may_remove;
   if (may_remove && std::exchange(has_spared_orphans_, false))
-    search_at_ms_ = 0;
+    search_now();
 }
 
 std::string sweeper::problem() const {
@@ -132,6 +142,8 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
       others_.refresh(pacer_.then<void>([this] { remove_due(); }));
     return;
   }
+  if (puts_off_search(state))
+    return;
   search_permit_ = ports_.board.take_search_permit(concurrent_searches_max);
   if (!search_permit_) { // the pause differs by partition, so that those that started together spread out
     auto pause_ms = static_cast<std::size_t>(ports_.options.grace_ms() / 64);
@@ -139,15 +151,34 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
     return;
   }
   owes_search_ = true;
-  is_search_outdated_ = false;
-  if (now_ms >= search_at_ms_)
+  is_search_outdated_ = has_idle_turn_ = false;
+  searched_manifest_ = state.manifest;
+  if (now_ms >= search_at_ms_) {
+    is_search_requested_ = false;
     search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
+  }
   auto current = std::make_shared<search>(search{state, head, {folder_}, listed});
   current->add(state.manifest, state.end);
   for (const auto& folder : listed->folders)
     if (folder != folder_ && may_remove_from(folder))
       current->folders.push_back(folder);
   load_references(current, 0);
+}
+
+// Every topic has a backup, so those that do not change must not cost requests of their own. The node's idle backups
+// take turns, which still finds a rule of the bucket that removes their objects.
+bool sweeper::puts_off_search(const metadata::tier_state& state) {
+  const auto is_idle = state.kind == metadata::tier_kind::backup && state.manifest == searched_manifest_;
+  if (!is_idle || is_search_requested_ || owes_search_ || has_idle_turn_)
+    return false;
+  const auto now_ms = ports_.now_ms();
+  if (state.manifest.empty()) { // it has no objects to lose
+    search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
+    return true;
+  }
+  has_idle_turn_ = true;
+  search_at_ms_ = ports_.board.take_idle_search_ms(now_ms, ports_.options.grace_ms());
+  return search_at_ms_ > now_ms;
 }
 
 /// Goes through the manifest's parts from `index` on, with one page in memory at a time.
@@ -187,7 +218,7 @@ void sweeper::watch_lent_folders() {
   const lending current{ports_.board};
   auto is_free = [&](const std::string& folder) { return current.may_remove_from(folder, name_.topic); };
   if (std::erase_if(lent_folders_, is_free) > 0)
-    search_at_ms_ = 0;
+    search_now();
 }
 
 void sweeper::remove_due() {

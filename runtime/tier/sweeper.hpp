@@ -24,8 +24,8 @@ public:
   void search_soon();
   /// Forgets all orphans, because a manifest that this leader has not written may list some of them again.
   void start_over();
-  /// Whether the objects of a restored partition's sources are removed too.
-  void set_removes_restored(bool removes);
+  /// The folder of the topic in another cluster whose objects a restored partition removes too. Empty: there is none.
+  void set_owned_source(const std::string& folder);
 
   /// While it may not, its searches only look for lost objects.
   void set_may_remove(bool may_remove);
@@ -50,6 +50,8 @@ private:
   bool may_remove_from(const std::string& key) const;
   std::int64_t removal_ms() const;
   void remove_due();
+  void search_now();
+  bool puts_off_search(const metadata::tier_state& state);
   void spare_lent_folders();
   void watch_lent_folders();
   void load_references(const std::shared_ptr<search>& current, std::size_t index);
@@ -65,10 +67,13 @@ private:
   topic_partition name_;
   std::string folder_;
   leader_epoch epoch_;
-  bool removes_restored_ = false;
+  std::string owned_source_;
   std::int64_t search_at_ms_;
-  bool owes_search_ = false;                  ///< one has begun and not succeeded
-  std::optional<std::int64_t> removed_at_ms_; ///< of the last attempt
+  bool is_search_requested_ = false;             ///< as opposed to being due only by time
+  bool has_idle_turn_ = false;                   ///< `search_at_ms_` is one of the node's turns for idle backups
+  std::optional<std::string> searched_manifest_; ///< at the last search
+  bool owes_search_ = false;                     ///< one has begun and not succeeded
+  std::optional<std::int64_t> removed_at_ms_;    ///< of the last attempt
   std::shared_ptr<const void> search_permit_;
   std::int64_t permit_retry_ms_ = 0;
   int failed_removals_ = 0;

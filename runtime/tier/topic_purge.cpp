@@ -1,5 +1,6 @@
 #include "runtime/tier/topic_purge.hpp"
 
+#include "runtime/tier/borrowed_folders.hpp"
 #include "runtime/tier/lending.hpp"
 
 #include <algorithm>
@@ -31,7 +32,9 @@ struct topic_purge::job {
   topic_id topic;
   std::string folder;
   listing objects{};
-  std::vector<std::string> manifests{}; ///< its own, whose sources it owns
+  std::vector<std::string> snapshots{}; ///< that are left to search for the topic, oldest first
+  std::string owned_source{};           ///< the folder of the topic that it was restored from, if it owns that
+  std::vector<std::string> manifests{}; ///< its own, which name the source's partitions
   std::vector<std::string> sources{};
   std::vector<source> listed_sources{};
 };
@@ -93,9 +96,39 @@ void topic_purge::judge(const job_ptr& work) {
     return;
   topic.has_stored_time = true;
   const auto* owns_sources = image_->retired_topics().find(work->topic);
-  if (owns_sources != nullptr && *owns_sources)
-    work->manifests = manifests_in(work->objects);
-  add_sources(work);
+  if (owns_sources == nullptr || !*owns_sources) {
+    remove_all(work);
+    return;
+  }
+  ports_.store.list(
+      snapshots_folder(image_->cluster_id()), pacer_.then<listing>([this, work](const listing& snapshots) {
+        std::ranges::transform(snapshots, std::back_inserter(work->snapshots), &objects::listed_object::key);
+        find_owned_source(work);
+      }));
+}
+
+/// The topic's configs name its source. The newest snapshot that has them stays as long as the topic has objects.
+void topic_purge::find_owned_source(const job_ptr& work) {
+  if (work->snapshots.empty()) {
+    remove_all(work);
+    return;
+  }
+  auto next = pacer_.then<bytes>([this, work](const bytes& data) {
+    const auto image = metadata::decode_snapshot(data.view());
+    const auto* topic = image ? (*image)->find_topic(work->topic) : nullptr;
+    if (topic == nullptr) {
+      work->snapshots.pop_back();
+      find_owned_source(work);
+      return;
+    }
+    work->owned_source = source_folder_of(*topic);
+    // Another topic of this cluster is never an owned source: it is in use, or has a purge of its own.
+    if (!work->owned_source.empty() && !work->owned_source.starts_with(cluster_folder(image_->cluster_id())))
+      work->manifests = manifests_in(work->objects);
+    add_sources(work);
+  });
+  ports_.store.get(work->snapshots.back(), std::nullopt,
+                   [next](result<bytes> data) { next(!data && is_damage(data.error()) ? bytes{} : std::move(data)); });
 }
 
 bool topic_purge::may_remove_from(const std::string& folder) const {
@@ -133,14 +166,13 @@ bool topic_purge::await_expiry(const job_ptr& work, deleted_topic& topic) {
   return true;
 }
 
-/// Another topic of this cluster is never an owned source: it is in use, or has a purge of its own.
 void topic_purge::add_sources(const job_ptr& work) {
   if (!work->manifests.empty()) {
     auto key = std::move(work->manifests.back());
     work->manifests.pop_back();
     auto next = pacer_.then<manifest>([this, work](const manifest& loaded) {
       for (const auto& folder : loaded.folders)
-        if (!folder.starts_with(cluster_folder(image_->cluster_id())))
+        if (folder.starts_with(work->owned_source))
           work->sources.push_back(folder);
       add_sources(work);
     });

@@ -33,6 +33,7 @@ private:
 
   void judge(const job_ptr& work);
   bool await_expiry(const job_ptr& work, deleted_topic& topic);
+  void find_owned_source(const job_ptr& work);
   void add_sources(const job_ptr& work);
   void remove_all(const job_ptr& work);
   bool may_remove_from(const std::string& folder) const;

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/number_text.hpp"
+#include "actors/operations/restore/restore_inputs.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/tier/wire_state.hpp"
 
@@ -68,6 +69,19 @@ result<std::vector<std::string>> add_listed_folders(const admin_requests::tier_o
   return damaged;
 }
 
+/// A manifest goes on naming the sources of a topic's source.
+result<void> forget_earlier_sources(admin_client& admin, std::map<std::string, folder_use>& uses) {
+  for (auto& [name, use] : uses) {
+    if (use.foreign.empty())
+      continue;
+    const auto origin = restored_from(admin, name);
+    if (!origin)
+      return tl::unexpected<error>{origin.error()};
+    std::erase_if(use.foreign, [&](const std::string& folder) { return folder != *origin + '/'; });
+  }
+  return {};
+}
+
 } // namespace
 
 result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, const std::string& cluster,
@@ -88,7 +102,9 @@ result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, c
     damaged = admin_requests::describe_tiers(admin, *damaged).and_then([&](const admin_requests::tier_overview& again) {
       return add_listed_folders(again, reader, uses);
     });
-  return damaged.map([&](const auto&) { return std::move(uses); });
+  return damaged.and_then([&](const auto&) { return forget_earlier_sources(admin, uses); }).map([&] {
+    return std::move(uses);
+  });
 }
 
 } // namespace troupe::operations

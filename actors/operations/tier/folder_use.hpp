@@ -11,8 +11,9 @@ namespace troupe::operations {
 /// These are folders of topics, not of partitions.
 struct folder_use {
   std::string own;
-  std::set<std::string> foreign{};  ///< those of the topics that it was restored from
-  std::set<std::string> borrowed{}; ///< those of `foreign` in which it still needs objects
+  /// That of the topic that it was restored from, if its manifests name it. It is the only one that it can own.
+  std::set<std::string> foreign{};
+  std::set<std::string> borrowed{}; ///< those in which it still needs objects, which can include its source's sources
   std::string damage{};             ///< why these may be incomplete
 };
 

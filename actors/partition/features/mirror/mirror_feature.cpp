@@ -26,8 +26,8 @@ void mirror_feature::append(mirror_request& request) {
     leader->on_appended();
 }
 
-// A log with a record of the cut's epoch was truncated before it got that record. No cut is made below what has been
-// uploaded, so one that would discard records of the object store was made from outdated metadata.
+// A log with a record of the cut's epoch was truncated before it got that record. No cut is made below what a tiered
+// or compacted topic has uploaded, so one that would discard such records was made from outdated metadata.
 void mirror_feature::apply_cuts() {
   const auto& context = parts_.context;
   auto& replica = parts_.replica;
@@ -35,9 +35,12 @@ void mirror_feature::apply_cuts() {
   auto at = log.log_end();
   auto last_epoch = log.last_record_epoch();
   const auto& tier = context.tier();
-  for (const auto& cut : context.role.state.mirror->cuts)
-    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch && (tier.end <= cut.at || tier.last_epoch >= cut.epoch))
+  const auto store_follows = tier.kind == metadata::tier_kind::backup && !context.options.cleanup_compact;
+  for (const auto& cut : context.role.state.mirror->cuts) {
+    const auto is_allowed = store_follows || tier.end <= cut.at || tier.last_epoch >= cut.epoch;
+    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch && is_allowed)
       at = std::min(at, cut.at);
+  }
   if (at == log.log_end())
     return;
   context.log_event(partition_event::truncated, fmt::format("discarding offsets {} to {} for a cluster link",

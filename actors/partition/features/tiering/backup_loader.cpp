@@ -13,12 +13,21 @@ constexpr std::int64_t load_pause_ms = 1'000;
 
 } // namespace
 
+bool backup_loader::is_superseded(const partition_context& context) {
+  const auto& tier = context.tier();
+  if (tier.kind != metadata::tier_kind::backup || context.options.cleanup_compact)
+    return false;
+  return std::ranges::any_of(context.role.state.mirror->cuts, [&](const metadata::log_cut& cut) {
+    return cut.at < tier.end && tier.last_epoch < cut.epoch;
+  });
+}
+
 // Every transaction that begins in the store had ended when that was written, so a complete log has their markers. A
 // mirror gets them from its source, which has other records at the offsets that they would take here.
 bool backup_loader::is_needed(const partition_context& context, const local_replica& replica) {
   const auto& tier = context.tier();
   const auto& log = replica.log();
-  if (context.wanted_tier() != tier.kind || !tier.has_records())
+  if (context.wanted_tier() != tier.kind || !tier.has_records() || is_superseded(context))
     return false;
   // A log with a later epoch was led on after it had diverged, which 0.3.0 allowed.
   if (!tier::continues(log, tier))

@@ -1,5 +1,5 @@
 // Completes the log of an elected leader from the object store: after a restore, or after the loss of every replica. It
-// loads a compacted partition's backup, and closes the transactions whose markers the store lacks. The leadership
+// loads a partition's backup, and closes the transactions whose markers the store lacks. The leadership
 // begins afterwards, and followers copy from it as usual.
 #pragma once
 
@@ -9,6 +9,8 @@ namespace troupe {
 
 class backup_loader {
 public:
+  /// Whether a cluster link has discarded records that the backup has. The leader then writes the backup again.
+  static bool is_superseded(const partition_context& context);
   static bool is_needed(const partition_context& context, const local_replica& replica);
 
   backup_loader(const partition_context& context, local_replica& replica, const tiered_log& whole);

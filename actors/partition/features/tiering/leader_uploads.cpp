@@ -1,6 +1,7 @@
 #include "actors/partition/features/tiering/leader_uploads.hpp"
 
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/tier/borrowed_folders.hpp"
 
 namespace troupe {
 
@@ -46,7 +47,9 @@ leader_uploads::~leader_uploads() {
 
 tier::archiver_goal leader_uploads::goal() const {
   const auto& options = context_.options;
-  tier::archiver_goal wanted{.kind = context_.wanted_tier(), .removes_restored = options.remote_delete_restored};
+  tier::archiver_goal wanted{.kind = context_.wanted_tier(), .is_compacted = options.cleanup_compact};
+  if (options.remote_delete_restored)
+    wanted.owned_source = owned_source();
   wanted.uploads =
       wanted.kind == metadata::tier_kind::backup || (options.remote_storage && !options.remote_copy_disable);
   if (options.cleanup_delete)
@@ -65,6 +68,12 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.is_detached = shared.is_detached;
   wanted.was_never_attached = shared.was_never_attached;
   return wanted;
+}
+
+std::string leader_uploads::owned_source() const {
+  const auto image = ports_.board.image();
+  const auto* topic = image->find_topic(context_.name.topic);
+  return topic != nullptr ? tier::source_folder_of(*topic) : std::string{};
 }
 
 void leader_uploads::advance() {

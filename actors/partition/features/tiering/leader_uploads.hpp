@@ -34,6 +34,7 @@ private:
   struct reservation;
 
   tier::archiver_goal goal() const;
+  std::string owned_source() const;
   void read(offset from, offset limit, std::size_t max_bytes, objects::completion<std::vector<bytes>> done);
   void reserve(std::size_t size_bytes, const objects::completion<std::shared_ptr<void>>& done);
   void answer_deletions();

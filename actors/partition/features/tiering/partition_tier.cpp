@@ -53,6 +53,8 @@ bool partition_tier::delays_leadership() {
   is_waiting_ = must_wait();
   if (is_waiting_)
     return true;
+  if (backup_loader::is_superseded(context_))
+    return false;
   if (tier.kind != tier_kind::backup ? has_diverged() : !tier.has_records() && log.log_end() < tier.end) {
     resume_from_store();
     return true;

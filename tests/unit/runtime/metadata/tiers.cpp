@@ -73,6 +73,18 @@ CAF_TEST(local retention resolves within the total) {
   CAF_CHECK(wanted_tier(compacting.resolve({}), transaction_topic_name, tier_kind::none) == tier_kind::none);
 }
 
+CAF_TEST(every topic is backed up unless it opts out or the upgrade is not final) {
+  auto plain = topic_defaults{}.resolve({});
+  CAF_CHECK(wanted_tier(plain, "t", tier_kind::none) == tier_kind::backup);
+  CAF_CHECK(wanted_tier(plain, "totals-repartition", tier_kind::none) == tier_kind::backup);
+  const auto opted_out = topic_defaults{}.resolve({{"remote.log.copy.disable", "true"}});
+  CAF_CHECK(wanted_tier(opted_out, "t", tier_kind::backup) == tier_kind::none);
+  plain.remote_delete_on_disable = true;
+  CAF_CHECK(wanted_tier(plain, "t", tier_kind::tiered) == tier_kind::none);
+  plain.backs_up_uncompacted = false;
+  CAF_CHECK(wanted_tier(plain, "t", tier_kind::none) == tier_kind::none);
+}
+
 CAF_TEST_FIXTURE_SCOPE(tier_tests, tiers)
 
 CAF_TEST(configs that conflict with tiering are refused) {

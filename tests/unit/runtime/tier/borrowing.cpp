@@ -349,10 +349,25 @@ CAF_TEST(an upgrade copies the objects of another cluster only on request) {
   CAF_CHECK(rig.owns_all() && rig.has_all_records());
   rig.settle();
   CAF_CHECK(rig.keys(".data", rig.source) == rig.source_data);
-  rig.goal.removes_restored = true;
+  rig.goal.owned_source = rig.source;
   rig.settle();
   CAF_CHECK(rig.keys({}, rig.source).empty());
   CAF_CHECK(rig.has_all_records());
+}
+
+CAF_TEST(a copy of a copy removes nothing of the first source) {
+  copies rig;
+  rig.lead(rig.create_copy("staging", rig.move_source_away()));
+  rig.pass_until_copied();
+  const auto staging = rig.folder();
+  rig.cluster_id = "three";
+  rig.restore_as("successor");
+  rig.pass_until_copied();
+  CAF_REQUIRE(std::ranges::count(rig.current().known_manifest()->folders, rig.source) == 1);
+  rig.goal.owned_source = staging;
+  rig.settle();
+  CAF_CHECK(rig.keys({}, staging).empty() && rig.has_all_records());
+  CAF_CHECK(rig.keys(".data", rig.source) == rig.source_data);
 }
 
 CAF_TEST(a topic that keeps borrowing still removes the objects that it owns in its source) {
@@ -360,7 +375,7 @@ CAF_TEST(a topic that keeps borrowing still removes the objects that it owns in 
   rig.lead(rig.create_copy("copy", rig.move_source_away()));
   rig.pass(5'000);
   rig.finalize_upgrade();
-  rig.goal.removes_restored = true;
+  rig.goal.owned_source = rig.source;
   rig.goal.start = offset{700};
   rig.settle();
   CAF_CHECK_LESS(rig.keys(".data", rig.source).size(), rig.source_data.size());

@@ -210,7 +210,7 @@ CAF_TEST(the objects of a deleted topic stay while a restored copy lists them) {
   leaders.clear();
   delete_topic("t");
   restore_as("copy", head);
-  goal.removes_restored = true;
+  goal.owned_source = source;
   settle();
   CAF_CHECK(store_equals_log());
   auto before = keys(".data", source).size();
@@ -341,7 +341,7 @@ CAF_TEST(a copy that owns its source removes nothing of a live topic) {
   leaders.clear();
   restore_as("copy", state());
   commit({metadata::topic_config_record{name.topic, "remote.log.delete.restored", "true"}});
-  goal.removes_restored = true;
+  goal.owned_source = source;
   goal.start = offset{700};
   settle();
   leaders.clear();
@@ -349,6 +349,27 @@ CAF_TEST(a copy that owns its source removes nothing of a live topic) {
   settle();
   CAF_CHECK(keys().empty());
   CAF_CHECK(keys({}, source) == source_keys);
+}
+
+CAF_TEST(the purge of an owner removes the objects of its source and of no earlier one) {
+  write(100);
+  pass(20'000);
+  leaders.clear();
+  const auto source = partition_folder("staging", name);
+  const auto earlier = partition_folder("production", name);
+  auto listed = decode_manifest(bucket.objects().at(state().manifest).view()).value();
+  listed.folders.insert(listed.folders.end(), {earlier, source});
+  bucket.store(state().manifest, encode_manifest(listed));
+  for (const auto& other : {source, earlier})
+    bucket.store(object_key(other, {1, leader_epoch{0}, 1}, data_suffix), bytes::copy_of("records"));
+  commit({metadata::topic_config_record{name.topic, "remote.log.restored.from", "staging/" + name.topic.to_string()},
+          metadata::topic_config_record{name.topic, "remote.log.delete.restored", "true"}});
+  pass(20'000);
+  delete_topic("t");
+  restart_brokers();
+  settle();
+  CAF_CHECK(keys().empty() && keys({}, source).empty());
+  CAF_CHECK_EQUAL(keys({}, earlier).size(), 1U);
 }
 
 CAF_TEST(a page that a copy has lost does not hold up the purge of another topic) {

@@ -217,7 +217,7 @@ CAF_TEST(a restored partition leaves its source alone until it owns it) {
   settle();
   CAF_CHECK(store_equals_log());
   CAF_CHECK(keys({}, source) == source_keys);
-  goal.removes_restored = true;
+  goal.owned_source = source;
   settle();
   CAF_CHECK(store_equals_log());
   auto all = keys({}, source);
