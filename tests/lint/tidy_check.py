@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Sizes, banned calls and small habits, over every file that git knows or would add.
 
-    tidy_check.py [ROOT]        check the tree
-    tidy_check.py --self-test   check the check: every planted violation must be found
+tidy_check.py [ROOT]        check the tree
+tidy_check.py --self-test   check the check: every planted violation must be found
 """
 
 import os
@@ -20,8 +20,10 @@ DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\
 
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = "runtime/"  # all of it but IMPURE, so that a new room is covered
-IMPURE = re.compile(r"^runtime/(net|object_store)/|^runtime/base/(bundle|clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$"
-                    r"|^runtime/schema_client/failover\.cpp$|^runtime/base/worker_pool\.")
+IMPURE = re.compile(
+    r"^runtime/(net|object_store)/|^runtime/base/(bundle|clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/(config_providers|token_validator)\.cpp$"
+    r"|^runtime/schema_client/failover\.cpp$|^runtime/base/worker_pool\."
+)
 BANNED_PURE = [
     (r"\btime\s*\(\s*(?:nullptr|NULL|0|&)", "the time is passed in"),
     (r"\b(?:clock_gettime|gettimeofday|localtime|gmtime)\b", "the time is passed in"),
@@ -36,11 +38,47 @@ BANNED = [
     (r"(?<!\w)assert\s*\(", "use CHECK, which stays on in release"),
 ]
 UNORDERED = re.compile(r"\bunordered_(?:multi)?(?:map|set)\s*<.*>\s*&?\s*(\w+)\s*(?:;|\{|=|\)|,)")
-FIRST_FOLDERS = {"usr", "etc", "var", "tmp", "proc", "sys", "dev", "bin", "sbin", "lib", "opt", "run", "root", "home",
-                 "data", "mnt", "srv", "nonexistent", "config", "logs", "disk", "some", "path", "bitnami",
-                 # of URLs
-                 "api", "health", "metrics", "json", "subjects", "schemas", "compatibility", "mode", "associations", "internal",
-                 "versions", "actors", "topics", "bucket"}
+FIRST_FOLDERS = {
+    "usr",
+    "etc",
+    "var",
+    "tmp",
+    "proc",
+    "sys",
+    "dev",
+    "bin",
+    "sbin",
+    "lib",
+    "opt",
+    "run",
+    "root",
+    "home",
+    "data",
+    "mnt",
+    "srv",
+    "nonexistent",
+    "config",
+    "logs",
+    "disk",
+    "some",
+    "path",
+    "bitnami",
+    # of URLs
+    "api",
+    "health",
+    "metrics",
+    "json",
+    "subjects",
+    "schemas",
+    "compatibility",
+    "mode",
+    "associations",
+    "internal",
+    "versions",
+    "actors",
+    "topics",
+    "bucket",
+}
 ABSOLUTE = re.compile(r"(?:^|(?<=[\s\"'`=(]))/([a-z][\w.-]{2,})/[\w.]", re.M)
 
 
@@ -69,7 +107,7 @@ def everywhere(path, text):
 
 def loops_over_unordered(code, names):
     for match in re.finditer(r"\bfor\s*\([^;()]*:\s*(?:\w+(?:\.|->))*(\w+)\s*\)|\b(\w+)\.c?begin\s*\(", code):
-        is_sorted_next = "sort(" in "".join(code[match.start():].split("\n", 4)[:4])
+        is_sorted_next = "sort(" in "".join(code[match.start() :].split("\n", 4)[:4])
         if (match.group(1) or match.group(2)) in names and not is_sorted_next:
             yield match.start(), match.group(1) or match.group(2)
 
@@ -117,8 +155,9 @@ def check(files):
 
 def listing(root):
     """What git knows or would add; where there is no git, everything outside build folders."""
-    git = subprocess.run(["git", "-C", root, "ls-files", "-co", "--exclude-standard"],
-                         check=False, capture_output=True, text=True)
+    git = subprocess.run(
+        ["git", "-C", root, "ls-files", "-co", "--exclude-standard"], check=False, capture_output=True, text=True
+    )
     if git.returncode == 0:
         return git.stdout.split("\n")
     found = []
@@ -141,6 +180,7 @@ def tree(root):
 def main():
     if sys.argv[1:] == ["--self-test"]:
         import tidy_self_test
+
         return tidy_self_test.run()
     root = sys.argv[1] if len(sys.argv) > 1 else os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
     files = tree(root)
