@@ -7,6 +7,8 @@
 #include "actors/builtin/file_source.hpp"
 #include "actors/builtin/http_actor.hpp"
 #include "actors/builtin/lua/lua_actor.hpp"
+#include "actors/builtin/postgres/source.hpp"
+#include "actors/builtin/postgres/source_options.hpp"
 #include "runtime/metadata/own_type.hpp"
 
 #include <troupe/application.hpp>
@@ -43,7 +45,7 @@ void read_file_source_options(option_reader& read, const metadata::actor_definit
   builtin::file_source_options{read};
 }
 
-const std::array<builtin_type, 7> builtin_types{{
+const std::array<builtin_type, 8> builtin_types{{
     {"copy", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::copy_options{read}; },
      [](const auto&) { return builtin::copy_type(); }},
     {"aggregate", topic_use::required, topic_use::optional,
@@ -60,6 +62,11 @@ const std::array<builtin_type, 7> builtin_types{{
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_source_type},
     {"file_sink", topic_use::required, topic_use::none,
      [](auto& read, const auto&) { builtin::file_sink_options{read}; }, builtin::file_sink_type},
+    {"postgres_source", topic_use::none, topic_use::required,
+     [](auto& read, const auto& actor) {
+       builtin::postgres_source_options{read, actor.outputs};
+     },
+     builtin::postgres_source_type, true},
 }};
 
 const builtin_type* find_builtin_type(std::string_view name) {

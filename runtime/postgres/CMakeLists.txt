@@ -1,1 +1,1 @@
-troupe_library(runtime/postgres DEPENDS runtime/base)
+troupe_library(runtime/postgres DEPENDS runtime/base runtime/schema)

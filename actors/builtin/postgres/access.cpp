@@ -74,7 +74,8 @@ std::map<std::string, std::string> postgres_access::connection_keywords(const no
             // A host that has vanished is noticed within 30 seconds.
             {"keepalives_idle", "10"},
             {"keepalives_interval", "5"},
-            {"keepalives_count", "4"}};
+            {"keepalives_count", "4"},
+            {"tcp_user_timeout", "30000"}};
   } catch (const std::runtime_error& refusal) {
     throw postgres_error{"cannot connect to " + printable(url) + ": " + refusal.what()};
   }

@@ -108,17 +108,23 @@ postgres_rows postgres_connection::execute(const std::string& sql, const paramet
 }
 
 postgres_rows postgres_connection::execute(const std::string& sql) {
-  refuse_nul_byte(sql);
-  require(libpq().sendQuery(open_connection(), sql.c_str()) == 1);
+  send(sql);
   return postgres_rows{last_result()};
 }
 
 int postgres_connection::announced_process_id() const { return libpq().backendPID(open_connection()); }
 
-void postgres_connection::start_copy(const std::string& command) {
-  require(libpq().sendQuery(open_connection(), command.c_str()) == 1);
-  if (libpq().resultStatus(last_result().get()) != PGRES_COPY_BOTH)
-    close_with("the server did not start a stream");
+void postgres_connection::send(const std::string& sql) {
+  refuse_nul_byte(sql);
+  require(libpq().sendQuery(open_connection(), sql.c_str()) == 1);
+  send_pending(std::chrono::steady_clock::now());
+}
+
+std::optional<postgres_rows> postgres_connection::poll_result() {
+  require(libpq().consumeInput(open_connection()) == 1);
+  if (libpq().isBusy(open_connection()) != 0)
+    return std::nullopt;
+  return postgres_rows{last_result()};
 }
 
 std::optional<std::string_view> postgres_connection::read_copy() {
@@ -135,7 +141,7 @@ std::optional<std::string_view> postgres_connection::read_copy() {
     return std::nullopt;
   if (size < 0) {
     last_result(); // throws the server's error, if there is one
-    close_with("the server has ended the stream");
+    return std::nullopt;
   }
   copy_message_ = {data, pq.freemem};
   return std::string_view{data, static_cast<std::size_t>(size)};
@@ -179,7 +185,7 @@ std::shared_ptr<pg_result> postgres_connection::last_result() {
   std::shared_ptr<pg_result> last;
   try {
     send_pending(began);
-    while (pq.resultStatus(last.get()) != PGRES_COPY_BOTH) {
+    for (is_copying_ = false; !is_copying_;) {
       while (pq.isBusy(open_connection()) != 0)
         wait_for_server(POLLIN, began);
       auto* next = pq.getResult(open_connection());
@@ -187,6 +193,9 @@ std::shared_ptr<pg_result> postgres_connection::last_result() {
         break;
       last.reset(next, pq.clear);
       refuse_fatal_error(next);
+      if (pq.resultStatus(next) == PGRES_COPY_IN)
+        close_with("the server has ended the stream");
+      is_copying_ = pq.resultStatus(next) == PGRES_COPY_OUT || pq.resultStatus(next) == PGRES_COPY_BOTH;
     }
   } catch (...) { // also from on_wait; the rest of the response would be taken for that of the next statement
     connection_.reset();

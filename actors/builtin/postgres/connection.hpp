@@ -79,9 +79,13 @@ public:
   /// The process id that the server announced at login. A pooler invents one.
   int announced_process_id() const;
 
-  /// Runs a command that starts a copy in both directions, such as START_REPLICATION.
-  void start_copy(const std::string& command);
-  /// The next message of the copy, valid until the next call. Nothing if none has arrived.
+  /// Starts one statement that may take long. poll_result() then returns nothing until its result has arrived.
+  void send(const std::string& sql);
+  std::optional<postgres_rows> poll_result();
+
+  /// From the result of COPY TO STDOUT or START_REPLICATION, until read_copy() has met the end.
+  bool is_copying() const noexcept { return is_copying_; }
+  /// The next message of the copy, valid until the next call. Nothing if none has arrived, or at the end.
   std::optional<std::string_view> read_copy();
   void write_copy(std::string_view message);
 
@@ -106,6 +110,7 @@ private:
   postgres_access access_;
   postgres_session session_;
   std::shared_ptr<pg_conn> connection_;
+  bool is_copying_ = false;
   std::unique_ptr<char, void (*)(void*)> copy_message_{nullptr, nullptr};
 };
 
