@@ -122,9 +122,9 @@ stream_message read_wal_data(read_cursor& in) {
 }
 
 keepalive read_keepalive(read_cursor& in) {
-  keepalive alive{.sent_until = read_lsn(in)};
+  const keepalive alive{.sent_until = read_lsn(in)};
   in.number<std::int64_t>(); // the server's clock
-  alive.wants_status = in.number<std::uint8_t>() != 0;
+  in.number<std::uint8_t>(); // whether it wants a status, which it gets every second anyway
   return alive;
 }
 

@@ -34,7 +34,6 @@ enum class replica_identity : char { primary_key = 'd', full = 'f', index = 'i',
 
 struct keepalive {
   lsn sent_until; ///< every transaction that committed before it was sent
-  bool wants_status = false;
 };
 
 struct transaction_begin {

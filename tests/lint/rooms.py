@@ -56,7 +56,7 @@ ROOMS = {
         "runtime/wire",
     ],
     "runtime/raft": ["runtime/base"],
-    "runtime/postgres": ["runtime/base"],
+    "runtime/postgres": ["runtime/base", "runtime/schema:json/"],
     "runtime/schema": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],
@@ -634,6 +634,7 @@ OPT_IN = {
 
 # A module, and a plain struct of a higher one that it includes without linking that library.
 HEADER_ONLY = {
+    ("runtime/postgres", "runtime/schema_client/field_identity.hpp"),
     ("runtime/metadata", "include/troupe/node_options.hpp"),
     ("actors/interface", "runtime/mirror/local_log.hpp"),
     ("actors/partition", "runtime/mirror/local_log.hpp"),
