@@ -9,10 +9,11 @@ else()
   find_package(troupe REQUIRED)
 endif()
 
-foreach(program orders orders_test)
-  add_executable(${program} ${program}.cpp)
-  target_link_libraries(${program} PRIVATE troupe::troupe)
+add_compile_options(-g) # for the debugger, and for lines in stack traces
+foreach(program orders orders_test caf_test)
+  troupe_add_executable(${program} ${program}.cpp)
 endforeach()
 
 enable_testing()
 add_test(NAME orders COMMAND orders_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME caf COMMAND caf_test)

@@ -39,6 +39,9 @@ def follow(folder, options):
             terminal.run(command, deadline_s=3600)
         elif words[0] == "ctest":
             check("100% tests passed" in terminal.run(command, deadline_s=200), "ctest found no test")
+        elif words[0] == "gdb":
+            stop = r"#0 +count_orders::operator\(\) .*count_orders\.hpp:\d+"
+            check(re.search(stop, terminal.run(command)), "the debugger has not stopped in the handler")
         elif words[1] == "up":
             is_first = up is None
             if not is_first:
