@@ -93,9 +93,11 @@ int main(int argc, char** argv) {
                                              .membership = {.group_instance_id = "only"}},
                                             crash_on_request)
                                    .run_until_signal());
+  troupe::application program;
+  if (const auto* version = std::getenv("UNRULY_VERSION"))
+    program.set_version(version);
   if (command != "job")
-    return troupe::application{}
-        .add<unruly_counter>("unruly")
+    return program.add<unruly_counter>("unruly")
         .add("fragile", crash_on_request)
         .add("fragile_actor", troupe::actor_handler(fragile_actor))
         .add("caller", call_fragile_task)

@@ -17,4 +17,7 @@ add_test(NAME package/tutorial COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tu
   -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DCMAKE_PREFIX_PATH=${CMAKE_CURRENT_BINARY_DIR}/prefix)
 set_tests_properties(package/tutorial PROPERTIES TIMEOUT 600 LABELS house FIXTURES_REQUIRED installed
   RESOURCE_LOCK default-ports)
-troupe_slow(package/outside package/tutorial)
+troupe_system_test(package/compile_errors compile_errors.py
+  -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DCMAKE_PREFIX_PATH=${CMAKE_CURRENT_BINARY_DIR}/prefix)
+set_tests_properties(package/compile_errors PROPERTIES LABELS house FIXTURES_REQUIRED installed)
+troupe_slow(package/compile_errors package/outside package/tutorial)
