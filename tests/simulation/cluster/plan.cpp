@@ -357,6 +357,7 @@ std::string tiering_plan::to_string() const {
                           {fails, ", failing store"},
                           {has_outages, ", store outages"},
                           {is_late, ", late puts"},
+                          {only_backs_up, ", only backups"},
                           {starts_late, ", enabled late"},
                           {stops_copying, ", copying stopped"},
                           {disables, ", disabled"},

@@ -51,12 +51,14 @@ struct tiering_plan {
   bool has_outages = false; ///< for all nodes, or for some
   bool is_late = false;     ///< puts take effect without a response, or long after they have failed
 
-  bool starts_late = false;   ///< topics are created without tiering or backups
+  bool starts_late = false;   ///< topics are created without tiering, and compacted ones without backups
   bool stops_copying = false; ///< a client sets remote.log.copy.disable for a while
   bool disables = false;      ///< a client disables tiering for a while, which deletes records
   bool runs_short = false;    ///< disks are nearly full for some seconds
 
-  bool is_always_on() const { return !starts_late && !disables; }
+  bool only_backs_up = false; ///< no topic is tiered
+
+  bool is_always_on() const { return !starts_late && !disables && !only_backs_up; }
   std::string to_string() const;
 };
 

@@ -7,10 +7,16 @@ namespace troupe::simulation::cluster {
 
 namespace {
 
-/// Disabling tiering deletes a tiered topic's objects, and stopping the copies deletes a backup.
+/// Disabling tiering deletes a tiered topic's objects, and stopping the copies deletes a backup. Enabling tiering
+/// replaces a backup, unless the leader can take its objects over.
 bool was_ever_stopped(const site& victim, const found_object& one) {
   const auto& plan = victim.drawn.tiering;
-  return plan && victim.known.copies_stopped_until_ms && (one.state.is_tiered() ? plan->disables : plan->stops_copying);
+  if (!plan || !victim.known.copies_stopped_until_ms)
+    return false;
+  if (one.state.is_tiered())
+    return plan->disables;
+  const auto becomes_tiered = !plan->only_backs_up && !victim.drawn.has(feature::compaction);
+  return plan->stops_copying || (becomes_tiered && (plan->starts_late || plan->disables));
 }
 
 bool is_stopped_copy(driver& runs, const site& victim, const found_object& one) {

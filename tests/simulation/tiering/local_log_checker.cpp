@@ -20,7 +20,8 @@ void local_log_checker::learn(const metadata::image_ptr& image) {
     for (std::int32_t i = 0; const auto& state : topic.partitions) {
       auto& known = partitions_[{topic.id, partition_id{i}}];
       known.name = topic.name + "-" + std::to_string(i++);
-      known.tiered_end = state.tier->end;
+      // A backup allows no replica to drop a record.
+      known.tiered_end = state.tier->kind == metadata::tier_kind::backup ? state.tier->start : state.tier->end;
       for (auto node : state.replicas)
         if (!known.replicas.empty() && std::ranges::count(known.replicas, node) == 0 && !known.logs.contains(node))
           known.begin_copy(node);

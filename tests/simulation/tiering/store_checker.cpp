@@ -39,6 +39,8 @@ void store_checker::learn(const metadata::image_ptr& image) {
         copy_states.emplace(folder, *one.tier);
         continue;
       }
+      const auto policy = topic.configs.find("cleanup.policy");
+      known.is_compacted |= policy != topic.configs.end() && policy->second.find("compact") != std::string::npos;
       auto previous_epoch = std::exchange(known.epoch, one.leader_epoch);
       if (auto id = tier::id_of(folder, one.tier->manifest); id && id->epoch < previous_epoch
                                                              && !one.tier->history.is_adopted
@@ -135,7 +137,7 @@ result<void> store_checker::follow_head(partition_objects& partition, const std:
   partition.head_state = *state;
   partition.of_head = std::move(found->keys);
   partition.of_head.insert(key);
-  stored_range backup{key, true, state->start.value(), state->end.value()};
+  stored_range backup{key, partition.is_compacted, state->start.value(), state->end.value()};
   for (const auto& [name, entry] : found->data) {
     auto& records = records_[name];
     if (!records) {

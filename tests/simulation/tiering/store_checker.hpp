@@ -52,6 +52,7 @@ public:
 
 private:
   struct partition_objects {
+    bool is_compacted = false; ///< at any time
     leader_epoch epoch;
     metadata::tier_state committed;
     std::set<std::string> of_committed;

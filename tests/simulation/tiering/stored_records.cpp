@@ -42,7 +42,8 @@ std::string first_foreign(const record_index& stored, const known_log& known) {
   return {};
 }
 
-/// A backup may lack a record that a later one replaces, and a tombstone once the key's older records are gone.
+/// A compacted backup may lack a record that a later one replaces, and a tombstone once the key's older records are
+/// gone.
 std::string first_missing(const stored_range& range, const record_index& stored, const known_log& known) {
   std::map<std::string_view, std::int64_t> latest_stored;
   for (auto [at, record] : stored)
@@ -54,7 +55,7 @@ std::string first_missing(const stored_range& range, const record_index& stored,
     if (latest == latest_stored.end() && !record.value && record.fate != record_fate::aborted)
       removed.insert(record.key);
     auto is_replaced = latest == latest_stored.end() ? removed.contains(record.key) : latest->second > at;
-    if (record.fate == record_fate::committed && !stored.contains(at) && !(range.is_backup && is_replaced))
+    if (record.fate == record_fate::committed && !stored.contains(at) && !(range.is_compacted && is_replaced))
       return "offset " + std::to_string(at) + " with key '" + record.key + "' is missing";
   }
   return {};

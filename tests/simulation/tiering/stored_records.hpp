@@ -32,7 +32,7 @@ result<object_records> read_object(std::string_view data, const tier::part& entr
 /// Offsets from `start` up to `end`, in those objects.
 struct stored_range {
   std::string name;
-  bool is_backup = false; ///< then only the latest record of each key has to be there
+  bool is_compacted = false; ///< then only the latest record of each key has to be there
   std::int64_t start = 0;
   std::int64_t end = 0;
   std::vector<std::shared_ptr<const object_records>> objects{};

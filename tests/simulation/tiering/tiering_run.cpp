@@ -1,6 +1,7 @@
 #include "tests/simulation/tiering/tiering_run.hpp"
 
 #include "config/node/data_directories.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/tier/layout.hpp"
@@ -141,7 +142,7 @@ std::string tiering_run::first_pending_upload(std::map<place, std::int64_t>& end
       // The operator turns on only the topics of the plan.
       auto is_added_while_off = world_.known.find(topic.name)
                                 && std::ranges::count(world_.drawn.topics, topic.name, &topic_wish::name) == 0
-                                && world_.drawn.tiering->starts_late;
+                                && metadata::is_set(topic.configs, "remote.log.copy.disable");
       if (is_added_while_off || topic.name == metadata::transaction_topic_name || is_passing_copy(topic.name)
           || (topic.name == doomed_topic && !world_.known.is_live(topic.name)))
         continue;

@@ -11,7 +11,7 @@ enum class tier_mode : std::uint8_t { on, without_copies, off };
 
 config_list tier_configs(const plan& drawn, const topic_wish& topic, tier_mode mode) {
   config_list configs{{"remote.log.copy.disable", mode == tier_mode::without_copies ? "true" : "false"}};
-  if (topic.is_compacted)
+  if (topic.is_compacted || drawn.tiering->only_backs_up)
     return configs;
   configs.insert(configs.end(),
                  {{"remote.storage.enable", mode == tier_mode::off ? "false" : "true"},
@@ -126,9 +126,12 @@ void plan_tiering(plan& drawn, random_source& random) {
     tiering.*fault = random.one_in(2);
   tiering.starts_late = random.one_in(5);
   tiering.stops_copying = random.one_in(5);
-  tiering.disables = !drawn.has(feature::compaction) && random.one_in(3);
+  // It has a generator of its own, so that the other runs keep the rest of their plans.
+  tiering.only_backs_up = random_source{~drawn.seed}.one_in(3);
+  tiering.disables = !drawn.has(feature::compaction) && random.one_in(3) && !tiering.only_backs_up;
   // A full disk can cost a write cache, and a lasting fault may have taken the other replicas.
-  tiering.runs_short = !drawn.caching && drawn.lasting_faults.empty() && random.one_in(tiering.disables ? 2 : 4);
+  tiering.runs_short = !drawn.caching && drawn.lasting_faults.empty() && random.one_in(tiering.disables ? 2 : 4)
+                       && !tiering.only_backs_up;
   drawn.full_disks |= tiering.runs_short;
   if (tiering.runs_short && tiering.disables)
     tiering.local_ms = -2; // only a shortage evicts, so replicas have records that the store has too
@@ -136,7 +139,7 @@ void plan_tiering(plan& drawn, random_source& random) {
     drawn.reassignments = drawn.elections = true;
   auto segment_ms = std::to_string(between(random, 200, 3'000));
   for (auto& topic : drawn.topics) {
-    auto late_mode = topic.is_compacted ? tier_mode::without_copies : tier_mode::off;
+    auto late_mode = topic.is_compacted || tiering.only_backs_up ? tier_mode::without_copies : tier_mode::off;
     auto starts_late = tiering.starts_late && topic.name != doomed_topic;
     std::ranges::move(tier_configs(drawn, topic, starts_late ? late_mode : tier_mode::on),
                       std::back_inserter(topic.configs));

@@ -5,7 +5,7 @@
 
 namespace troupe::simulation::cluster {
 
-/// After the workloads have added their topics. Compacted ones are backed up, and the others are tiered.
+/// After the workloads have added their topics. Compacted ones are backed up, and in most runs the others are tiered.
 void plan_tiering(plan& drawn, random_source& random);
 
 /// Turns tiering on and off, as the plan says. It ends with all topics copied to the store.
