@@ -196,6 +196,41 @@ result<void> store_group_commits(admin_client& admin, const std::string& group, 
   return call_group<wire::offset_commit_response>(admin, group, request, take, offsets_by_name_version);
 }
 
+result<void> store_group_commits(admin_client& admin, const std::string& group, const client::offset_map& offsets,
+                                 const std::map<std::string, topic_id>& ids) {
+  wire::offset_commit_request request;
+  request.group_id = group;
+  client::add_offsets(request.topics, offsets);
+  for (auto& topic : request.topics)
+    topic.topic_id = ids.at(topic.name);
+  auto take = [](const wire::offset_commit_response& response) { return first_partition_error(response.topics); };
+  return call_group<wire::offset_commit_response>(admin, group, request, take);
+}
+
+result<client::offset_map> fetch_group_commits(admin_client& admin, const std::string& group,
+                                               const client::partition_set& partitions,
+                                               const std::map<std::string, topic_id>& ids) {
+  auto request = client::fetch_all_offsets({group}, false);
+  auto& topics = request.groups.front().topics.emplace();
+  for (const auto& [name, partition] : partitions) {
+    auto& topic = client::topic_entry(topics, name);
+    topic.topic_id = ids.at(name);
+    topic.partition_indexes.push_back(partition.value());
+  }
+  client::offset_map found;
+  auto take = [&](wire::offset_fetch_response response) {
+    for (auto& one : response.groups)
+      for (auto& topic : one.topics)
+        if (const auto asked = std::ranges::find_if(topics, [&](auto& x) { return x.topic_id == topic.topic_id; });
+            asked != topics.end())
+          topic.name = asked->name;
+    auto all = client::offsets_in(response);
+    found = std::move(all.front().offsets);
+    return retriable_result(all.front().first_error_code());
+  };
+  return call_group<wire::offset_fetch_response>(admin, group, request, take).map([&] { return std::move(found); });
+}
+
 result<admin_client::topic_offsets> admin_client::committed_offsets(const std::string& group) {
   return fetch_group_commits(*this, group, false).map([](const client::offset_map& commits) {
     topic_offsets found;

@@ -15,6 +15,21 @@ error explain_missing_api(error problem) {
   return problem;
 }
 
+/// So that one batch of the metadata log stays small, even with the longest command.
+constexpr std::size_t holds_per_request = 200;
+
+void merge_restores(tier_overview& all, std::int32_t broker, const wire::describe_tiers_response& response) {
+  const auto is_newest =
+      std::ranges::all_of(all.metadata_offsets, [&](const auto& one) { return one.second < response.metadata_offset; });
+  all.metadata_offsets[broker] = response.metadata_offset;
+  if (!is_newest)
+    return;
+  all.records_restores = response.records_restores;
+  all.restores.clear();
+  for (const auto& [command, entries] : response.restores)
+    all.restores[command].insert(entries.begin(), entries.end());
+}
+
 void merge_tier_topic(wire::describe_tiers_response::topic& known, wire::describe_tiers_response::topic more) {
   if (known.partitions.size() < more.partitions.size() || known.name.empty())
     std::swap(known, more);
@@ -56,6 +71,7 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
       all.is_claim_missing |= response->is_claim_missing;
       all.retention_ms = std::min(all.retention_ms, static_cast<std::uint64_t>(response->retention_ms));
       all.retention_bytes = std::min(all.retention_bytes, static_cast<std::uint64_t>(response->retention_bytes));
+      merge_restores(all, broker, *response);
       all.is_starting |= response->is_starting;
       auto is_repeated = std::exchange(all.is_detached, all.is_detached || response->is_detached);
       all.warnings.insert(response->warnings.begin(), response->warnings.end());
@@ -88,6 +104,49 @@ result<void> restore_topic(admin_client& admin, wire::restore_topic_request requ
       .to_controller<wire::restore_topic_response>(request, take)
       .map_error(explain_missing_api)
       .and_then([&] { return verdict; });
+}
+
+result<bool> has_unfinished_restore(admin_client& admin) {
+  auto response =
+      admin.call_any<wire::describe_tiers_response>(wire::describe_tiers_request{std::vector<std::string>{}});
+  if (!response && response.error() == errc::unsupported_version)
+    return false;
+  return response.map([](const auto& described) { return !described.restores.empty(); });
+}
+
+result<void> alter_restore_holds(admin_client& admin, const std::string& command, const std::set<std::string>& held,
+                                 const std::set<std::string>& released) {
+  auto next_held = held.begin();
+  // Backwards, so that the entry of the whole cluster outlasts those of its topics.
+  auto next_released = released.rbegin();
+  while (next_held != held.end() || next_released != released.rend()) {
+    wire::restore_topic_request request{.restore_command = command};
+    while (next_held != held.end() && request.held_entries.size() < holds_per_request)
+      request.held_entries.push_back(*next_held++);
+    while (next_held == held.end() && next_released != released.rend()
+           && request.released_entries.size() < holds_per_request)
+      request.released_entries.push_back(*next_released++);
+    if (auto sent = restore_topic(admin, std::move(request)); !sent)
+      return sent;
+  }
+  return {};
+}
+
+result<void> confirm_unused_topic(admin_client& admin, const std::string& topic, bool validate_only) {
+  auto send = [&](std::int32_t leader, const std::vector<std::int32_t>& partitions) {
+    const wire::restore_topic_request request{.name = topic,
+                                              .timeout_ms = admin.options().wire_timeout_ms(),
+                                              .validate_only = validate_only,
+                                              .unused_partitions = partitions};
+    return admin.call_broker<wire::restore_topic_response>(leader, request)
+        .and_then([](const auto& response) -> result<void> {
+          if (response.error_code == wire::number(wire::error_code::policy_violation))
+            return fail(errc::in_use, response.error_message.value_or("it has had records"));
+          return retriable_result(response.error_code, response.error_message);
+        });
+  };
+  return admin.describe_topic(topic).and_then(
+      [&](const admin_client::topic_info& described) { return admin_routing{admin}.to_leaders(described, send); });
 }
 
 result<std::set<std::string>> names_deleted(admin_client& admin, const std::string& kind) {

@@ -1,10 +1,13 @@
 // troupe restore
+#include "actors/operations/restore/restore_holding.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
+#include "actors/operations/tier_problems.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/restore/restore_report.hpp"
 #include "cli/tier/store_arguments.hpp"
+#include "runtime/base/text.hpp"
 
 namespace troupe::command {
 
@@ -15,6 +18,7 @@ struct restore_arguments {
   store_arguments store;
   operations::restore_choices choices;
   std::int64_t stall_timeout_ms = 60'000;
+  bool abandons = false;
   bool is_dry_run = false;
   bool is_confirmed = false;
   bool is_json = false;
@@ -36,6 +40,9 @@ int finish_restore(const restore_arguments& arguments, const streams& to, const 
     report(to, plan.problems.empty() && planned.foreseen.empty()
                    ? "the restore is incomplete; once the cause is removed, the same command continues it"
                    : "the restore is incomplete");
+  if (outcome && outcome->is_unfinished)
+    report(to, "until it has finished, its unfinished topics refuse writes and their actors stay stopped; `troupe "
+               "restore --abandon` gives it up");
   return problems.empty() ? exit_done : exit_failed;
 }
 
@@ -115,7 +122,50 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
   return finish_restore(arguments, to, *planned, &outcome);
 }
 
+std::string abandonment_text(const operations::abandonment_plan& plan) {
+  std::string text = plan.restores.empty() ? "No restore is unfinished.\n" : "";
+  for (const auto& [command, entries] : plan.restores)
+    text += printable('`' + command + "` is unfinished" + operations::held_entries_text(entries)) + ".\n";
+  for (const auto& actor : plan.paused_actors)
+    text += "Note: " + operations::abandoned_actor_text(actor) + ".\n";
+  return text;
+}
+
+int abandon_unfinished(const restore_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto plan = operations::plan_abandonment(admin);
+  if (!plan)
+    return report(to, plan.error());
+  const auto changes = !plan->restores.empty() && !arguments.is_dry_run;
+  if (!arguments.is_json)
+    to.out << abandonment_text(*plan) << std::flush;
+  else if (changes && !arguments.is_confirmed)
+    to.err << abandonment_text(*plan);
+  if (changes && !arguments.is_confirmed && !ask_for_yes(to, admin, "Type yes to abandon this: "))
+    return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
+  if (const auto done = changes ? operations::abandon_restores(admin, *plan) : result<void>{}; !done)
+    return report(to, done.error());
+  if (arguments.is_json)
+    to.out << to_line({{"abandoned", changes}, {"restores", plan->restores}, {"paused_actors", plan->paused_actors}});
+  else if (!plan->restores.empty())
+    to.out << (changes ? "Abandoned. What was already restored stays.\n" : "Nothing was changed.\n");
+  return exit_done;
+}
+
+/// It does not use the store, which may be the reason why the restore cannot finish.
+int run_abandonment(const restore_arguments& arguments, const streams& to) {
+  auto connection = arguments.connection;
+  if (!arguments.store.config_file.empty()) {
+    const auto chosen = choose_store(to, arguments.store);
+    if (!chosen)
+      return exit_usage;
+    connection = connection_for(*chosen, connection);
+  }
+  return with_client(to, connection, [&](admin_client& admin) { return abandon_unfinished(arguments, to, admin); });
+}
+
 int run_restore_command(const restore_arguments& arguments, const streams& to) {
+  if (arguments.abandons)
+    return run_abandonment(arguments, to);
   if (auto valid = operations::check_restore_choices(arguments.choices); !valid)
     return report_usage(to, valid.error());
   return with_store_and_client(to, arguments.store, arguments.connection,
@@ -134,7 +184,8 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
                   "Restore topics, or a whole cluster, from the object store into a running cluster that has the\n"
                   "same object_store: records at their offsets, configs, group offsets, ACLs, quotas, users and\n"
                   "actors. Waits until the topics have copied their objects. Replaces only topics that have never\n"
-                  "had a record; after an interruption, the same command continues.",
+                  "had a record. Until it has finished, its topics refuse writes and their actors are stopped;\n"
+                  "after an interruption, the same command continues.",
                   "  troupe restore --config cluster.toml --dry-run\n"
                   "  troupe restore --from s3://backups/troupe --server new-cluster:9092 --yes\n"
                   "  troupe restore --config cluster.toml --topic orders\n"
@@ -153,6 +204,8 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
                     "Restore what is readable of a damaged partition, which may be nothing");
   command->add_flag("--without-schemas", choices.is_without_schemas,
                     "Restore records although their schema ids are missing or mean other schemas in this cluster");
+  command->add_flag("--abandon", arguments->abandons, "Give up every unfinished restore; what it has restored stays")
+      ->excludes("--topic", "--as", "--deleted", "--writer", "--skip-damaged", "--without-schemas");
   command->add_flag("--dry-run", arguments->is_dry_run,
                     "Show the plan, make every check and change nothing; works without a cluster");
   command->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");

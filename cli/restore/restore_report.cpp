@@ -115,7 +115,7 @@ std::string restore_plan_text(const operations::restore_plan& plan,
 }
 
 std::string restore_outcome_text(const operations::restore_plan& plan, const operations::restore_outcome& outcome) {
-  auto text = "\nAdded " + operations::counted(outcome.topics, "topic") + ", "
+  auto text = "\nAdded " + operations::counted(outcome.created_topics.size(), "topic") + ", "
               + operations::counted(outcome.offsets, "offset") + ", " + operations::counted(outcome.configs, "config")
               + ", " + operations::counted(outcome.acls, "ACL") + ", " + operations::counted(outcome.users, "user")
               + ", " + operations::counted(outcome.quotas, "quota") + " and "
@@ -152,12 +152,17 @@ json restore_json(const operations::restore_plan& plan, const std::optional<oper
     return json{{"actor", one.name}, {"paused_by_restore", one.is_paused_by_restore}};
   });
   if (outcome) {
-    line["added"] = {{"topics", outcome->topics}, {"offsets", outcome->offsets}, {"configs", outcome->configs},
-                     {"acls", outcome->acls},     {"users", outcome->users},     {"quotas", outcome->quotas},
+    line["added"] = {{"topics", outcome->created_topics.size()},
+                     {"offsets", outcome->offsets},
+                     {"configs", outcome->configs},
+                     {"acls", outcome->acls},
+                     {"users", outcome->users},
+                     {"quotas", outcome->quotas},
                      {"actors", outcome->actors}};
     notes.insert(notes.end(), outcome->notes.begin(), outcome->notes.end());
   }
   line["damaged"] = plan.has_damage || (outcome != nullptr && outcome->lacks_records);
+  line["unfinished"] = outcome != nullptr && outcome->is_unfinished;
   line["notes"] = notes;
   line["problems"] = problems;
   return line;

@@ -44,7 +44,8 @@ std::vector<std::string> metadata_differences(const operations::newer_metadata& 
     lines.push_back("in the store, topic '" + topic + "' has " + std::to_string(count) + " partitions");
   for (const auto& [topic, changes] : newer.configs)
     for (const auto& [key, value] : changes)
-      lines.push_back("in the store, topic '" + topic + "' has " + (value ? key + '=' + *value : "the default " + key));
+      lines.push_back("with the store's history, topic '" + topic + "' has "
+                      + (value ? key + '=' + *value : "the default " + key));
   lines.insert(lines.end(), newer.notes.begin(), newer.notes.end());
   if (newer.restore)
     lines.insert(lines.end(), newer.restore->notes.begin(), newer.restore->notes.end());

@@ -63,6 +63,14 @@ std::optional<store_choice> choose_store(const streams& to, const store_argument
   return chosen;
 }
 
+connection_arguments connection_for(const store_choice& chosen, connection_arguments given) {
+  if (given.servers.empty() && given.command_config.empty()) {
+    given.servers = chosen.servers;
+    given.command_config = chosen.command_config;
+  }
+  return given;
+}
+
 int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
                           const std::function<int(const operations::opened_store&, admin_client&)>& run) {
   auto chosen = choose_store(to, store);
@@ -71,11 +79,8 @@ int with_store_and_client(const streams& to, const store_arguments& store, conne
   auto opened = operations::open_backup_store(chosen->settings, store.cluster);
   if (!opened)
     return report(to, operations::sentence_of(opened.error()));
-  if (connection.servers.empty() && connection.command_config.empty()) {
-    connection.servers = chosen->servers;
-    connection.command_config = chosen->command_config;
-  }
-  return with_client(to, connection, [&](admin_client& admin) { return run(*opened, admin); });
+  return with_client(to, connection_for(*chosen, std::move(connection)),
+                     [&](admin_client& admin) { return run(*opened, admin); });
 }
 
 } // namespace troupe::command

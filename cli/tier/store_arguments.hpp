@@ -24,6 +24,9 @@ struct store_choice {
 /// The flags, before the file, before the defaults. Reports what is wrong with them.
 std::optional<store_choice> choose_store(const streams& to, const store_arguments& arguments);
 
+/// `given`, or else the brokers and the login of the --config file.
+connection_arguments connection_for(const store_choice& chosen, connection_arguments given);
+
 /// Opens the store, and connects to the brokers of the --config file unless `connection` names others.
 int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
                           const std::function<int(const operations::opened_store&, admin_client&)>& run);

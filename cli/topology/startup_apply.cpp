@@ -105,6 +105,15 @@ result<void> startup_apply::skip_deleted(admin_client& admin, std::vector<step>&
   return {};
 }
 
+/// The restore may bring back what the file declares. A step that is in flight when it begins does no harm, because the
+/// restore holds its topics by name.
+bool startup_apply::waits_for_restore(admin_client& admin) {
+  const auto is_restoring = admin_requests::has_unfinished_restore(admin);
+  if (is_restoring.value_or(false))
+    print_once("the file is applied once the restore has finished: see `troupe status`");
+  return is_restoring.value_or(true);
+}
+
 bool startup_apply::run(const step& one) {
   auto& what = one.change;
   auto subject = what.kind + ' ' + what.name;
@@ -156,7 +165,11 @@ void startup_apply::attempt(admin_client& admin) {
       return;
   }
   is_link_missing_ = false;
-  is_done_ = std::ranges::all_of(planned->steps, [this](auto& one) { return run(one); }) && !is_link_missing_;
+  auto take = [&](const step& one) {
+    const auto creates = one.change.action == topology::change_action::create;
+    return !(creates && waits_for_restore(admin)) && run(one);
+  };
+  is_done_ = std::ranges::all_of(planned->steps, take) && !is_link_missing_;
   has_failed_ |= is_done_ && !topics_left_.empty();
 }
 

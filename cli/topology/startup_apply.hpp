@@ -28,6 +28,7 @@ private:
   bool waits_for_source(const topology::change& what, const error& why);
   result<void> skip_deleted(admin_client& admin, std::vector<step>& steps);
   bool awaits_brokers(admin_client& admin);
+  bool waits_for_restore(admin_client& admin);
   /// False: try again later.
   bool run(const step& one);
   bool give_up(const std::string& subject, const error& why);

@@ -572,7 +572,24 @@ struct abandon_histories {
   std::vector<writer_token> writers = {};
 };
 
-/// Creates a topic whose partitions have records in the object store. Answered with a create_topics_reply.
+/// Changes metadata_image::restore_holds(), all or nothing. An entry that another restore holds is taken over. This
+/// command and the next are answered with a fencing_reply, and are sent only from metadata.version 16 on.
+struct alter_restore_holds {
+  std::string command; ///< that finishes the restore
+  std::vector<std::string> held = {};
+  std::vector<std::string> released = {};
+};
+
+/// A leader refuses writes because of the hold with this token, and its logs of these partitions end at offset 0.
+struct report_empty_partitions {
+  node_id node;
+  topic_id topic;
+  std::uint64_t token = 0;
+  std::vector<std::pair<partition_id, troupe::leader_epoch>> partitions = {};
+};
+
+/// Creates a topic whose partitions have records in the object store, in place of one that is_replaceable(). Answered
+/// with a create_topics_reply.
 struct restore_topic {
   struct item {
     partition_id partition;
@@ -594,7 +611,8 @@ struct command
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
           report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store,
-          abandon_histories, commit_local_starts, commit_borrowings, copy_borrowed_objects, report_acl_rules>> {
+          abandon_histories, commit_local_starts, commit_borrowings, copy_borrowed_objects, report_acl_rules,
+          alter_restore_holds, report_empty_partitions>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

@@ -127,6 +127,11 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
     const auto* other = b.declarations().find(entry);
     same = same && other && *other == owners;
   });
+  same = same && a.restore_holds_.size() == b.restore_holds_.size();
+  a.restore_holds_.for_each([&](const std::string& entry, const restore_hold& hold) {
+    const auto* other = b.restore_holds_.find(entry);
+    same = same && other && *other == hold;
+  });
   a.retired_topics_.for_each([&](const topic_id& id, bool deletes_restored) {
     const auto* other = b.retired_topics_.find(id);
     same = same && other && *other == deletes_restored;

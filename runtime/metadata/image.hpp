@@ -7,6 +7,7 @@
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/moves.hpp"
 #include "runtime/metadata/persistent_map.hpp"
+#include "runtime/metadata/restore_hold.hpp"
 #include "runtime/metadata/shared_state.hpp"
 #include "runtime/metadata/sickness.hpp"
 #include "runtime/metadata/tier_state.hpp"
@@ -177,6 +178,8 @@ public:
   const deleted_name_table& deleted_names() const { return deleted_names_; }
   /// Which files and actors own a resource. Empty below metadata.version 16.
   const declaration_table& declarations() const;
+  /// What unfinished restores hold; see restore_holds.hpp. Empty below metadata.version 16.
+  const persistent_map<std::string, restore_hold>& restore_holds() const { return restore_holds_; }
   const link_table& links() const { return links_; }
   /// Null if there is none.
   const cluster_link* find_link(std::string_view name) const;
@@ -236,13 +239,14 @@ private:
   link_table links_;
   deleted_name_table deleted_names_;
   std::shared_ptr<const declaration_table> declarations_; // null until the first such record
+  persistent_map<std::string, restore_hold> restore_holds_;
 };
 
 /// A topic that was created or whose partitions or configuration changed.
 struct topic_change {
   topic_id id;
   bool created = false;
-  bool configs = false;                 // also topic::mirror
+  bool configs = false;                 // also topic::mirror, and whether a restore holds it
   std::vector<partition_id> partitions; // new or changed, ascending
 };
 
@@ -257,7 +261,7 @@ struct metadata_delta {
   std::vector<topic_change> topics;
   std::vector<topic_ptr> removed_topics; // as they were
   std::vector<node_id> brokers;          // registered, fenced, unfenced, sick or not, stopping or forgotten
-  bool actors = false;
+  bool actors = false;                   // also what a restore holds
   bool security = false;
 
   bool empty() const {

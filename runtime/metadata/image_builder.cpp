@@ -7,6 +7,7 @@
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/records.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include <troupe/check.hpp>
@@ -287,8 +288,10 @@ public:
     auto gone = image_->share_topic(r.topic);
     if (!gone)
       return contradiction("removal of unknown topic", r.topic.to_string());
-    note_deleted("topic", gone->name);
-    forget_owners(declared_entry("topic", gone->name));
+    if (!is_replaceable(*image_, *gone)) { // being replaced by a restore is not a deletion
+      note_deleted("topic", gone->name);
+      forget_owners(declared_entry("topic", gone->name));
+    }
     topics_.erase(gone->id);
     by_name_.erase(gone->name);
     lookalikes_.erase(lookalike_key(gone->name));
@@ -383,6 +386,22 @@ public:
     else
       owners.erase(r.owner);
     set_owners(r.entry, std::move(owners));
+    return {};
+  }
+
+  result<void> on(const restore_hold_record& r) {
+    const auto was_held = image_->restore_holds_.find(r.entry) != nullptr;
+    persistent_map<std::string, restore_hold>::editor holds{image_->restore_holds_};
+    if (r.hold)
+      holds.set(r.entry, *r.hold);
+    else
+      holds.erase(r.entry);
+    if (was_held == r.hold.has_value())
+      return {};
+    delta_.actors = true;
+    if (r.entry.starts_with(held_topic_prefix))
+      if (const auto* held = image_->find_topic(std::string_view{r.entry}.substr(held_topic_prefix.size())))
+        changes_[held->id].configs = true;
     return {};
   }
 

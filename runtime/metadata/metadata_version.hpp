@@ -40,6 +40,7 @@ enum class metadata_level : std::int16_t {
   unknown_zones = 16,        ///< an aggregate has options.unknown_zones
   backups_of_every_topic = 16, ///< topics that are neither tiered nor compacted have a backup too
   retiring_actors = 16,        ///< actors have the config retiring
+  recorded_restores = 16,      ///< a restore holds its topics in the metadata
   latest = 16,
 };
 

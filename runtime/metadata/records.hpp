@@ -19,6 +19,7 @@
 #include "runtime/metadata/compiled_variant.hpp"
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/moves.hpp"
+#include "runtime/metadata/restore_hold.hpp"
 #include "runtime/metadata/security_types.hpp"
 #include "runtime/metadata/sickness.hpp"
 #include "runtime/metadata/tier_state.hpp"
@@ -370,6 +371,13 @@ struct declaration_record {
   friend bool operator==(const declaration_record&, const declaration_record&) = default;
 };
 
+/// Replaces an entry of metadata_image::restore_holds(), or removes it. Since metadata.version 16.
+struct restore_hold_record {
+  std::string entry;
+  std::optional<restore_hold> hold;
+  friend bool operator==(const restore_hold_record&, const restore_hold_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 struct record
     : compiled_variant<std::variant<
@@ -382,7 +390,7 @@ struct record
           unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
           mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
           broker_cordon_record, move_size_record, store_ownership_record, unclean_election_record, deleted_name_record,
-          local_start_record, borrowing_record, borrowing_survey_record, declaration_record>> {
+          local_start_record, borrowing_record, borrowing_survey_record, declaration_record, restore_hold_record>> {
   using compiled_variant::compiled_variant;
 };
 

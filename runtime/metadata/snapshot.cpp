@@ -120,6 +120,9 @@ std::vector<record> records_of(const metadata_image& image) {
     for (const auto& owner : owners)
       records.push_back(declaration_record{entry, owner});
   });
+  image.restore_holds().for_each([&](const std::string& entry, const restore_hold& hold) {
+    records.push_back(restore_hold_record{entry, hold});
+  });
   return records;
 }
 

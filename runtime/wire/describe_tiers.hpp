@@ -60,6 +60,12 @@ struct describe_tiers_response {
 
     bool operator==(const topic&) const = default;
   };
+  struct restore {
+    std::string command{};              ///< that finishes it
+    std::vector<std::string> entries{}; ///< see metadata/restore_holds.hpp
+
+    bool operator==(const restore&) const = default;
+  };
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
@@ -77,6 +83,9 @@ struct describe_tiers_response {
   /// Of a topic that sets none.
   std::int64_t retention_ms = 0;
   std::int64_t retention_bytes = 0;
+  bool records_restores = false;    ///< the cluster has reached metadata.version 16
+  std::int64_t metadata_offset = 0; ///< how far this broker has read the metadata log
+  std::vector<restore> restores{};  ///< the unfinished ones; they need Describe on the cluster
 
   bool operator==(const describe_tiers_response&) const = default;
 };
@@ -97,6 +106,15 @@ void describe(F& f, describe_tiers_response& m) {
   f("is_claim_missing", m.is_claim_missing, since(0).tagged(5));
   f("retention_ms", m.retention_ms, since(0).tagged(6));
   f("retention_bytes", m.retention_bytes, since(0).tagged(7));
+  f("records_restores", m.records_restores, since(0).tagged(8));
+  f("metadata_offset", m.metadata_offset, since(0).tagged(9));
+  f("restores", m.restores, since(0).tagged(10));
+}
+
+template <class F>
+void describe(F& f, describe_tiers_response::restore& m) {
+  f("command", m.command);
+  f("entries", m.entries);
 }
 
 template <class F>

@@ -1,6 +1,6 @@
 // RestoreTopic (key 16001), version 0, which only Troupe has: creates a topic whose partitions continue from manifests
 // in the cluster's object store, or gives partitions of an existing topic a repaired manifest, or attaches the
-// cluster to the store, or changes objects there for a command.
+// cluster to the store, or changes objects there for a command, or records what a restore holds.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -78,6 +78,15 @@ struct restore_topic_request {
   std::string object_source{}; ///< the object that is copied to the only key
   /// No topic is created: the existing one copies the objects that it borrows from other clusters.
   bool copies_borrowed = false;
+  /// If there are any, no topic is created. See metadata::alter_restore_holds.
+  std::vector<std::string> held_entries{};
+  std::vector<std::string> released_entries{};
+  std::string restore_command{};
+  /// If there are any, no topic is created: their leader records that these partitions of a held topic have never had
+  /// a record. With `validate_only`, it checks only the permissions.
+  std::vector<std::int32_t> unused_partitions{};
+
+  bool changes_holds() const { return !held_entries.empty() || !released_entries.empty(); }
 
   bool operator==(const restore_topic_request&) const = default;
 };
@@ -100,6 +109,10 @@ void describe(F& f, restore_topic_request& m) {
   f("object_content", m.object_content, since(0).tagged(5));
   f("object_source", m.object_source, since(0).tagged(6));
   f("copies_borrowed", m.copies_borrowed, since(0).tagged(7));
+  f("held_entries", m.held_entries, since(0).tagged(8));
+  f("released_entries", m.released_entries, since(0).tagged(9));
+  f("restore_command", m.restore_command, since(0).tagged(10));
+  f("unused_partitions", m.unused_partitions, since(0).tagged(11));
 }
 
 template <class F>
@@ -124,6 +137,7 @@ void describe(F& f, restore_topic_request::partition& m) {
 
 /// Errors: those of CreateTopics; CLUSTER_AUTHORIZATION_FAILED; INVALID_CONFIG without an object store.
 /// For objects: NOT_LEADER_OR_FOLLOWER; INVALID_UPDATE_VERSION if the plan is outdated; KAFKA_STORAGE_ERROR.
+/// For unused partitions: NOT_LEADER_OR_FOLLOWER; FENCED_LEADER_EPOCH; POLICY_VIOLATION if one has had a record.
 struct restore_topic_response {
   static constexpr auto api = api_key::restore_topic;
   static constexpr std::string_view label = "restore_topic_response";

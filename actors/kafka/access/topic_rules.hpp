@@ -98,8 +98,12 @@ inline void create_topics(guard<wire::create_topics_request, wire::create_topics
 
 // A restored topic can read any objects in the store, so Create alone is not enough.
 inline void restore_topic(guard<wire::restore_topic_request, wire::restore_topic_response>& call) {
-  if (call.require(op::alter, on::cluster) && call.request.object_keys.empty() && !call.request.copies_borrowed
-      && !call.client.check_create(call.request.name))
+  const auto& request = call.request;
+  if (!call.require(op::alter, on::cluster) || request.changes_holds())
+    return;
+  if (!request.unused_partitions.empty()) // the topic is replaced next
+    call.require(op::remove, on::topic, request.name);
+  else if (request.object_keys.empty() && !request.copies_borrowed && !call.client.check_create(request.name))
     call.refuse(on::topic, call.client.message_for(denial_code(on::topic)));
 }
 

@@ -1,6 +1,7 @@
 // RestoreTopic and DescribeTiers.
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
+#include "actors/kafka/handlers/restore_holds_handler.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/object_store/object_store.hpp"
@@ -315,6 +316,8 @@ result<operation_ptr> handle_restore_topic(const operation_context& context, con
     return fail(std::move(request));
   if (!context.environment.tiers)
     return answer(without_store<response>(context));
+  if (request->changes_holds() || !request->unused_partitions.empty())
+    return handle_restore_holds(context, *request);
   if (!request->object_keys.empty())
     return std::make_unique<object_operation>(context, std::move(*request));
   if (!request->repairs.empty() || request->attaches || request->copies_borrowed)
@@ -343,7 +346,10 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
   const auto with_details = client.has(acl_operation::describe, acl_resource::cluster);
   const tier_description description{context, with_details};
   wire::describe_tiers_response response;
+  response.records_restores = client.image().level() >= metadata::metadata_level::recorded_restores;
+  response.metadata_offset = static_cast<std::int64_t>(client.image().version().value());
   if (with_details) {
+    response.restores = describe_restores(client.image());
     response.object_store = context.environment.options->object_store;
     response.writer = client.image().store_writer().value();
     const auto& own = client.image().store_ownership();

@@ -69,6 +69,16 @@ bool has_state_without_offsets(const backup& source, const saved_groups& groups,
   return false;
 }
 
+/// An actor deletes the forwarded records that it has handled, so an older commit cannot read them again.
+bool has_lost_forwarded_records(const backup& source, const std::string& name, const saved_group& group) {
+  return std::ranges::any_of(group.offsets, [&](const auto& one) {
+    const auto* stored =
+        one.first.topic == metadata::repartition_topic(name) ? stored_state(source, one.first) : nullptr;
+    return stored != nullptr && source.snapshot.image->actors().contains(name)
+           && one.second.chosen().at < stored->start;
+  });
+}
+
 } // namespace
 
 void shorten_partition(stored_partition& partition, offset end) {
@@ -94,7 +104,7 @@ result<std::set<std::string>> align_changelogs(backup& source, const saved_group
         unaligned.insert(name);
     }
   for (const auto& [name, group] : groups)
-    if (has_unknown_changelog(source, name, group))
+    if (has_unknown_changelog(source, name, group) || has_lost_forwarded_records(source, name, group))
       unaligned.insert(name);
   for (const auto& [name, configs] : source.snapshot.image->actors())
     if (auto actor = metadata::parse_actor(name, configs); actor && has_state_without_offsets(source, groups, *actor))

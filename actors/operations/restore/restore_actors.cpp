@@ -1,17 +1,17 @@
-// Keeps the target's actors away from a restore, and starts them and the restored ones afterwards.
+// Waits for the target's actors that a restore holds, and prepares them and the restored ones to run afterwards.
 #include "actors/admin_client/actor_admin.hpp"
-#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 
 namespace troupe::operations {
 
 namespace {
 
-constexpr std::int64_t pause_poll_ms = 100;
+constexpr std::int64_t stop_poll_ms = 100;
 
-/// One of the plan's paused actors that still has a group member or an instance at work; empty if none has.
-result<std::string> first_active_actor(admin_client& admin, const restore_plan& plan) {
+/// One of `held` that still has a group member or an instance at work; empty if none has.
+result<std::string> first_active_actor(admin_client& admin, const std::vector<std::string>& held) {
   auto groups = admin.list_groups();
   auto workers = groups.and_then([&](const auto&) { return admin_requests::list_workers(admin); });
   if (!workers)
@@ -24,39 +24,10 @@ result<std::string> first_active_actor(admin_client& admin, const restore_plan& 
     for (const auto& one : node.instances)
       if (one.state <= worker::instance_state::restarting)
         active.insert(one.actor);
-  for (const auto& actor : plan.pauses)
-    if (active.contains(actor.name) || active.contains(worker::instances_group(actor.name)))
-      return actor.name;
+  for (const auto& actor : held)
+    if (active.contains(actor) || active.contains(worker::instances_group(actor)))
+      return actor;
   return std::string{};
-}
-
-result<void> await_paused_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
-                                 progress_sink& shown) {
-  for (const poll_timer timer{&admin, timeout_ms};;) {
-    auto active = first_active_actor(admin, plan);
-    if (active && active->empty())
-      return {};
-    if (!timer.pause(pause_poll_ms))
-      return active ? fail(errc::timed_out, "actor '" + *active + "' has not stopped") : fail(std::move(active));
-    shown.show([&] { return "pausing " + counted(plan.pauses.size(), "actor"); });
-  }
-}
-
-/// This comes before the topics are created, so a repeated restore finds either the reason for it or its result.
-result<void> forget_rewound_offsets(admin_client& admin, const restore_plan& plan) {
-  for (const auto& name : plan.rewound_actors) {
-    const auto& offsets = plan.groups.at(name).offsets;
-    auto existing = offsets.empty() ? offsets : fetch_group_commits(admin, name, false);
-    if (!existing)
-      return fail(std::move(existing));
-    admin_client::partitions_by_topic stale;
-    for (const auto& [input, position] : *existing)
-      if (offsets.contains(input))
-        stale[input.topic].push_back(input.partition);
-    if (auto deleted = stale.empty() ? result<void>{} : admin.delete_offsets(name, stale); !deleted)
-      return deleted;
-  }
-  return {};
 }
 
 result<void> check_actor_may_start(const restore_plan& plan, const std::string& actor,
@@ -72,25 +43,36 @@ result<void> check_actor_may_start(const restore_plan& plan, const std::string& 
 
 } // namespace
 
-result<void> pause_target_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
-                                 progress_sink& shown) {
-  result<void> paused;
-  for (const auto& actor : plan.pauses)
-    paused = paused.and_then(
-        [&] { return admin_requests::control_actor(admin, actor.name, admin_requests::actor_control::pause); });
-  if (paused && !plan.pauses.empty())
-    paused = await_paused_actors(admin, plan, timeout_ms, shown);
-  if (paused) // an actor that has lost some offsets must not be resumed
-    return forget_rewound_offsets(admin, plan);
-  for (const auto& actor : plan.pauses)
-    if (!admin_requests::control_actor(admin, actor.name, admin_requests::actor_control::resume))
-      paused.error().detail += "; actor '" + actor.name + "' may still be paused";
-  return paused;
+result<void> await_stopped_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
+                                  progress_sink& shown) {
+  // A node may have created more of them since the plan was made.
+  auto actors = admin_requests::list_actors(admin);
+  if (!actors)
+    return fail(std::move(actors));
+  std::vector<std::string> held;
+  for (const auto& [name, actor] : *actors)
+    if (uses_arriving_topic(actor, plan))
+      held.push_back(name);
+  for (const poll_timer timer{&admin, timeout_ms}; !held.empty();) {
+    auto active = first_active_actor(admin, held);
+    if (active && active->empty())
+      break;
+    if (!timer.pause(stop_poll_ms))
+      return active ? fail(errc::timed_out, "actor '" + *active + "' has not stopped") : fail(std::move(active));
+    shown.show([&] { return "stopping " + counted(held.size(), "actor"); });
+  }
+  return {};
 }
 
-void start_restored_actors(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
-                           const std::set<std::string>& failed_groups, restore_outcome& outcome) {
+result<std::set<std::string>> prepare_actors(admin_client& admin, const restore_plan& plan,
+                                             const serving_topics& topics, const std::set<std::string>& failed_groups,
+                                             restore_outcome& outcome) {
+  auto existing = admin_requests::list_actors(admin);
+  if (!existing)
+    return fail(std::move(existing));
   for (const auto& actor : plan.actors) {
+    if (existing->contains(actor.name)) // a node has created it since the plan was made
+      continue;
     auto created = check_actor_may_start(plan, actor.name, actor.topics, topics, failed_groups).and_then([&] {
       return admin_requests::alter_actor(admin, actor.name, {actor.configs.begin(), actor.configs.end()});
     });
@@ -99,16 +81,20 @@ void start_restored_actors(admin_client& admin, const restore_plan& plan, const 
     else
       outcome.problems.push_back("actor '" + actor.name + "' is not restored: " + sentence_of(created.error()));
   }
-  for (const auto& actor : plan.pauses) {
-    if (!actor.resumes)
+  std::set<std::string> waiting;
+  for (const auto& [name, actor] : *existing) {
+    if (!uses_arriving_topic(actor, plan) && !plan.waiting_actors.contains(name))
       continue;
-    auto resumed = check_actor_may_start(plan, actor.name, actor.topics, topics, failed_groups).and_then([&] {
-      return admin_requests::control_actor(admin, actor.name, admin_requests::actor_control::resume);
-    });
-    if (!resumed)
-      outcome.problems.push_back("actor '" + actor.name + "' stays paused: " + sentence_of(resumed.error())
-                                 + "; once that is restored, run `troupe actor resume " + actor.name + '`');
+    auto ready = check_actor_may_start(plan, name, metadata::topics_used_by(actor), topics, failed_groups);
+    if (ready && plan.paused_actors.contains(name) && !actor.paused)
+      ready = admin_requests::control_actor(admin, name, admin_requests::actor_control::pause);
+    if (ready)
+      continue;
+    waiting.insert(name);
+    outcome.problems.push_back("actor '" + name
+                               + "' stays stopped until the restore has finished: " + sentence_of(ready.error()));
   }
+  return waiting;
 }
 
 } // namespace troupe::operations

@@ -1,4 +1,5 @@
 // What the cluster would refuse of a plan, and what restored topics lack. Changes nothing.
+#include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
@@ -58,12 +59,19 @@ result<bool> lacks_offsets(admin_client& admin, const restore_plan& plan, const 
 
 /// A member would start without the offsets and commit its own, which no later run overwrites.
 result<void> check_groups_are_empty(admin_client& admin, restore_plan& plan) {
-  auto listed = plan.groups.empty() ? std::vector<admin_client::group_listing>{} : admin.list_groups();
-  if (!listed)
-    return fail(std::move(listed));
+  if (plan.groups.empty())
+    return {};
+  // In this order, so that the actor of every listed group is known, even while a node is creating them.
+  auto listed = admin.list_groups();
+  auto actors = listed.and_then([&](const auto&) { return admin_requests::list_actors(admin); });
+  if (!actors)
+    return fail(std::move(actors));
+  std::set<std::string> stopped;
+  for (const auto& [name, actor] : *actors)
+    if (uses_arriving_topic(actor, plan) || plan.waiting_actors.contains(name))
+      stopped.insert(name);
   for (const auto& [name, state, protocol, type] : *listed) {
-    const auto will_be_paused = std::ranges::count(plan.pauses, name, &actor_pause::name) > 0;
-    if (state == "Empty" || state == "Dead" || will_be_paused || !plan.groups.contains(name))
+    if (state == "Empty" || state == "Dead" || stopped.contains(name) || !plan.groups.contains(name))
       continue;
     auto lacks = lacks_offsets(admin, plan, name);
     if (!lacks)

@@ -89,6 +89,23 @@ result<std::string> topic_config_value(admin_client& admin, const std::string& t
   });
 }
 
+/// Only for the plan: the leaders decide later. Retention and deletions raise only the start, so an end at 0 means that
+/// nothing was ever committed.
+result<bool> is_unused_topic(admin_client& admin, const std::string& topic) {
+  const auto ends = admin.list_offsets(topic, admin_client::latest);
+  if (!ends)
+    return tl::unexpected<error>{ends.error()};
+  admin_client::partitions_by_topic partitions;
+  for (const auto& [partition, end] : *ends) {
+    if (end != offset{0})
+      return false;
+    partitions[topic].push_back(partition);
+  }
+  // With acks=1, a record is acknowledged before the high watermark passes it.
+  return std::ranges::all_of(describe_replica_logs(admin, partitions),
+                             [](const auto& one) { return one.second.end <= offset{0}; });
+}
+
 } // namespace
 
 result<restore_target> look_at_target(admin_client& admin, const admin_client::cluster_info& cluster,
@@ -106,8 +123,14 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
   auto tiers = admin_requests::describe_tiers(admin, std::vector<std::string>{});
   auto deleted_users = tiers.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "user"); });
   auto deleted_acls = deleted_users.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "acl"); });
-  if (!deleted_acls)
-    return fail(std::move(deleted_acls));
+  auto deleted_topics =
+      deleted_acls.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "topic"); });
+  if (!deleted_topics)
+    return fail(std::move(deleted_topics));
+  std::map<std::string, std::string> held_entries;
+  for (const auto& [command, entries] : tiers->restores)
+    for (const auto& entry : entries)
+      held_entries[entry] = command;
   return restore_target{.cluster_id = cluster.id,
                         .brokers = cluster.brokers.size(),
                         .has_authorizer = acls.has_value(),
@@ -115,7 +138,10 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
                         .retention_ms = tiers->retention_ms,
                         .retention_bytes = tiers->retention_bytes,
                         .deleted_users = std::move(*deleted_users),
-                        .deleted_acls = std::move(*deleted_acls)};
+                        .deleted_acls = std::move(*deleted_acls),
+                        .deleted_topics = std::move(*deleted_topics),
+                        .records_restores = tiers->records_restores,
+                        .held_entries = std::move(held_entries)};
 }
 
 result<std::string> restored_from(admin_client& admin, const std::string& topic) {
@@ -136,22 +162,6 @@ result<void> find_existing_topics(admin_client& admin, const backup& source, con
     target.topics[topic.name] = std::move(*origin);
   }
   return {};
-}
-
-// Retention and deletions raise only the start, so an end at 0 means that nothing was ever committed.
-result<bool> is_unused_topic(admin_client& admin, const std::string& topic) {
-  const auto ends = admin.list_offsets(topic, admin_client::latest);
-  if (!ends)
-    return tl::unexpected<error>{ends.error()};
-  admin_client::partitions_by_topic partitions;
-  for (const auto& [partition, end] : *ends) {
-    if (end != offset{0})
-      return false;
-    partitions[topic].push_back(partition);
-  }
-  // With acks=1, a record is acknowledged before the high watermark passes it.
-  return std::ranges::all_of(describe_replica_logs(admin, partitions),
-                             [](const auto& one) { return one.second.end <= offset{0}; });
 }
 
 void find_unused_topics(admin_client& admin, restore_target& target) {

@@ -14,8 +14,6 @@ result<void> find_existing_topics(admin_client& admin, const backup& source, con
                                   restore_target& target);
 /// Adds the topics of the target that own objects of the topics to restore.
 result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target);
-/// Whether no partition has ever had a record. Fails if the topic does not exist, or a partition has no leader.
-result<bool> is_unused_topic(admin_client& admin, const std::string& topic);
 /// After find_existing_topics().
 void find_unused_topics(admin_client& admin, restore_target& target);
 

@@ -131,6 +131,27 @@ void note_streams_state(restore_plan& plan) {
                            "`kafka-streams-application-reset` and delete its local state before you start it");
 }
 
+void note_forwarded_records(const backup& source, restore_plan& plan) {
+  auto is_stored = [](const stored_partition& one) { return one.state.kind != metadata::tier_kind::none; };
+  std::vector<std::string> forwarding;
+  for (const auto& [name, configs] : plan.snapshot.image->actors()) {
+    const auto topic = source.topics.find(metadata::repartition_topic(name));
+    if (topic == source.topics.end())
+      continue;
+    if (std::ranges::any_of(topic->second.partitions, is_stored))
+      forwarding.push_back(name);
+    else
+      plan.notes.push_back("actor '" + name + "' loses the records that were waiting in topic '" + topic->first
+                           + "': if it had a backlog, `troupe actor reset " + name
+                           + "` rebuilds its state from the inputs");
+  }
+  if (!forwarding.empty())
+    plan.notes.push_back(
+        "these actors can miss or repeat records that they forwarded between the last uploads of their "
+        "offsets and of their repartition topics; `troupe actor reset` rebuilds the state from the inputs: "
+        + some_names(plan.choices, forwarding));
+}
+
 } // namespace
 
 void note_restore_losses(const backup& source, restore_plan& plan) {
@@ -143,11 +164,7 @@ void note_restore_losses(const backup& source, restore_plan& plan) {
     return;
   note_lost_users(image.security(), plan);
   note_lost_broker_settings(image, plan);
-  for (const auto& actor : plan.actors)
-    if (auto topic = metadata::repartition_topic(actor.name); image.find_topic(topic))
-      plan.notes.push_back("actor '" + actor.name + "' loses the records that were waiting in topic '" + topic
-                           + "': if it had a backlog, `troupe actor reset " + actor.name
-                           + "` rebuilds its state from the inputs");
+  note_forwarded_records(source, plan);
   if (image.find_topic(metadata::transaction_topic_name))
     plan.notes.emplace_back("transactional ids are not restored: open transactions are lost, one that spans partitions "
                             "may come back in part, and transactional producers must be restarted");

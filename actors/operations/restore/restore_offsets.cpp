@@ -10,18 +10,28 @@ namespace {
 
 class offset_restorer {
 public:
-  offset_restorer(admin_client& admin, const restore_plan& plan, const serving_topics& topics)
-      : admin_(admin), topics_(topics) {
+  offset_restorer(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
+                  const std::set<std::string>& created)
+      : admin_(admin), plan_(plan), topics_(topics), created_(created) {
+    for (const auto& [name, topic] : topics)
+      ids_[name] = topic.id;
     for (const auto& topic : plan.topics)
       if (topics.contains(topic.name))
         new_names_[topic.source_id] = topic.name;
-    for (const auto& topic : plan.topics)
+    for (const auto& topic : plan.topics) {
       planned_ids_.insert(topic.source_id);
+      if (topic.is_arriving())
+        arriving_.insert(topic.name);
+    }
   }
 
   /// Returns how many it has added.
   result<std::size_t> commit(const std::string& group, const client::offset_map& offsets) {
-    auto existing = offsets.empty() ? offsets : fetch_group_commits(admin_, group, false);
+    client::partition_set kept;
+    for (const auto& [input, position] : offsets)
+      if (topics_.contains(input.topic) && !overwrites(group, input.topic))
+        kept.insert(input);
+    auto existing = kept.empty() ? client::offset_map{} : fetch_group_commits(admin_, group, kept, ids_);
     if (!existing)
       return fail(std::move(existing));
     client::offset_map missing;
@@ -37,7 +47,7 @@ public:
       missing[input] = {std::min(position.next, *end), position.next > *end ? no_leader_epoch : position.last_epoch,
                         std::move(*metadata)};
     }
-    return (missing.empty() ? result<void>{} : store_group_commits(admin_, group, missing)).map([&] {
+    return (missing.empty() ? result<void>{} : store_group_commits(admin_, group, missing, ids_)).map([&] {
       return missing.size();
     });
   }
@@ -50,7 +60,8 @@ public:
     admin_client::topic_offsets missing;
     std::size_t count = 0;
     for (const auto& [input, start] : starts) {
-      if ((*existing)[input.topic][input.partition].start != no_offset || !topics_.contains(input.topic))
+      const auto has_start = (*existing)[input.topic][input.partition].start != no_offset;
+      if ((has_start && !overwrites(group, input.topic)) || !topics_.contains(input.topic))
         continue;
       auto end = end_of(input.topic, input.partition);
       if (!end)
@@ -62,6 +73,12 @@ public:
   }
 
 private:
+  /// A group's offsets for a topic that has just been created can only be left from the one that it has replaced. A
+  /// rewound actor also goes back in the topics that it has read since an earlier restore.
+  bool overwrites(const std::string& group, const std::string& topic) const {
+    return created_.contains(topic) || (plan_.rewound_actors.contains(group) && !arriving_.contains(topic));
+  }
+
   /// An earlier run may have restored less of a live source than the plan has now.
   result<offset> end_of(const std::string& topic, partition_id partition) {
     if (!ends_.contains(topic)) {
@@ -92,7 +109,11 @@ private:
   }
 
   admin_client& admin_;
+  const restore_plan& plan_;
   const serving_topics& topics_;
+  const std::set<std::string>& created_; ///< by this run
+  std::set<std::string> arriving_;
+  std::map<std::string, topic_id> ids_;
   std::set<topic_id> planned_ids_;
   std::map<topic_id, std::string> new_names_;
   admin_client::topic_offsets ends_;
@@ -102,7 +123,7 @@ private:
 
 std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
                                       progress_sink& shown, restore_outcome& outcome) {
-  offset_restorer restorer{admin, plan, topics};
+  offset_restorer restorer{admin, plan, topics, outcome.created_topics};
   std::set<std::string> failed;
   auto is_reachable = true;
   for (const auto& named : plan.groups) {
@@ -118,13 +139,17 @@ std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& p
     });
     if (done)
       continue;
-    failed.insert(name);
     is_reachable = !admin_requests::is_unavailable(done.error());
     auto is_active = done.error() == errc::group_not_empty || done.error() == errc::unknown_member;
     auto text = "the offsets of group '" + name + "'" + (is_reachable ? "" : " and the following groups")
                 + " are not restored: " + (is_active ? "it has members; stop them first" : sentence_of(done.error()));
     // The groups of a topic that is copied under another name are usually busy with the original.
-    (is_active && !plan.choices.new_name.empty() ? outcome.notes : outcome.problems).push_back(std::move(text));
+    if (is_active && !plan.choices.new_name.empty()) {
+      outcome.notes.push_back(std::move(text));
+      continue;
+    }
+    failed.insert(name);
+    outcome.problems.push_back(std::move(text));
   }
   return failed;
 }

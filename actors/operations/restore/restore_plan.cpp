@@ -1,10 +1,12 @@
 #include "actors/operations/restore/restore_plan.hpp"
 
+#include "actors/operations/restore/actor_planning.hpp"
 #include "actors/operations/restore/restore_losses.hpp"
 #include "actors/operations/restore/schema_planning.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -138,123 +140,39 @@ bool plan_group_offsets(const restore_source& source, restore_plan& plan) {
   return is_complete;
 }
 
-std::set<std::string> topics_of_actor(const metadata::actor_definition& actor) {
-  std::set<std::string> topics{metadata::changelog_topic(actor.name), metadata::repartition_topic(actor.name),
-                               actor.dead_letter_topic};
-  for (const auto* names : {&actor.inputs, &actor.tables, &actor.outputs})
-    topics.insert(names->begin(), names->end());
-  return topics;
+/// Without the options that name the store and the cluster, which the operator knows.
+std::string finishing_command(const restore_plan& plan) {
+  constexpr std::size_t topics_named_max = 10;
+  const auto& choices = plan.choices;
+  if (!choices.command.empty())
+    return choices.command;
+  auto command = "troupe restore --cluster=" + plan.snapshot.image->cluster_id();
+  if (choices.topics.size() > topics_named_max)
+    command += " --topic " + choices.topics.front() + " ...";
+  else
+    for (const auto& topic : std::set<std::string>{choices.topics.begin(), choices.topics.end()})
+      command += " --topic " + topic;
+  if (choices.is_deleted)
+    command += " --deleted";
+  if (!choices.new_name.empty())
+    command += " --as " + choices.new_name;
+  if (choices.writer && !choices.live)
+    command += " --writer " + std::to_string(choices.writer->value());
+  return command;
 }
 
-bool has_same_definition(metadata::actor_definition one, const metadata::actor_definition& other) {
-  one.paused = other.paused;
-  one.restart_epoch = other.restart_epoch;
-  one.incarnation = other.incarnation;
-  return one == other;
-}
-
-std::string unaligned_actor_text(const std::string& name) {
-  return "actor '" + name + "' comes back paused, because the backup has no offsets that match its state: "
-         + "`troupe actor resume " + name + "` accepts that some inputs are missed or count twice, and "
-         + "`troupe actor reset " + name + "` starts again with empty stores";
-}
-
-void plan_actor_definitions(const restore_source& source, const std::optional<restore_target>& target,
-                            bool has_all_offsets, restore_plan& plan) {
-  if (!has_all_offsets && !plan.choices.skips_damaged)
-    return;
-  for (const auto& [name, configs] : source.stored.snapshot.image->actors()) {
-    auto actor = metadata::parse_actor(name, configs);
-    if (target && target->actors.contains(name)) {
-      if (!actor || !has_same_definition(*actor, target->actors.at(name)))
-        plan.notes.push_back("actor '" + name + "' already exists, and keeps its own definition");
-      continue;
-    }
-    if (!actor) {
-      plan.problems.push_back("actor '" + name + "' is not restored: " + actor.error().detail);
-      continue;
-    }
-    actor_plan one{name, configs, topics_of_actor(*actor)};
-    one.is_paused_by_restore = !has_all_offsets || source.unaligned.contains(name);
-    if (one.is_paused_by_restore) {
-      one.configs[std::string{metadata::actor_paused_key}] = "true";
-      plan.notes.push_back(unaligned_actor_text(name));
-    }
-    plan.actors.push_back(std::move(one));
+void plan_held_topics(const restore_target& target, restore_plan& plan) {
+  std::vector<std::string> replaced;
+  for (auto& topic : plan.topics) {
+    topic.is_unfinished =
+        topic.action == topic_action::resume && target.held_entries.contains(metadata::held_topic_entry(topic.name));
+    if (topic.action == topic_action::create && topic.replaces_unused)
+      replaced.push_back(topic.name);
   }
-}
-
-const topic_plan* find_planned_topic(const restore_plan& plan, const std::string& name) {
-  const auto found = std::ranges::find(plan.topics, name, &topic_plan::name);
-  return found == plan.topics.end() ? nullptr : &*found;
-}
-
-bool is_created(const restore_plan& plan, const std::string& topic) {
-  const auto* planned = find_planned_topic(plan, topic);
-  return planned != nullptr && planned->action == topic_action::create;
-}
-
-/// What the actor has done in the target is recorded in its changelog, or else in its outputs alone.
-bool goes_back_to_backup(const metadata::actor_definition& actor, const restore_plan& plan) {
-  if (!plan.groups.contains(actor.name))
-    return false;
-  if (const auto changelog = metadata::changelog_topic(actor.name); find_planned_topic(plan, changelog) != nullptr)
-    return is_created(plan, changelog);
-  return !actor.outputs.empty() && std::ranges::all_of(actor.outputs, std::bind_front(is_created, std::cref(plan)));
-}
-
-/// It would write to a topic that is about to be replaced, or use a restored one before its offsets are there.
-bool would_disturb_restore(const metadata::actor_definition& actor, const restore_plan& plan) {
-  const auto used = topics_of_actor(actor);
-  return std::ranges::any_of(plan.topics, [&](const topic_plan& topic) {
-    if (topic.action != topic_action::create || !used.contains(topic.name))
-      return false;
-    return topic.replaces_unused || plan.groups.contains(actor.name);
-  });
-}
-
-bool uses_restored_topic(const metadata::actor_definition& actor, const restore_plan& plan) {
-  const auto used = topics_of_actor(actor);
-  return std::ranges::any_of(plan.topics,
-                             [&](const auto& one) { return one.is_restored() && used.contains(one.name); });
-}
-
-void plan_target_actors(const restore_source& source, const restore_target& target, bool has_all_offsets,
-                        restore_plan& plan) {
-  const auto& stored = source.stored.snapshot.image->actors();
-  std::vector<std::string> resumed;
-  for (const auto& [name, actor] : target.actors) {
-    if (!uses_restored_topic(actor, plan))
-      continue;
-    if (goes_back_to_backup(actor, plan))
-      plan.rewound_actors.insert(name);
-    // The restore of single topics says nothing about an actor, unless it brings the actor's state.
-    const auto in_backup = stored.find(name);
-    const auto* changelog = find_planned_topic(plan, metadata::changelog_topic(name));
-    const auto is_whole = in_backup != stored.end() && plan.choices.is_whole_cluster();
-    const auto has_state = changelog != nullptr && changelog->is_restored();
-    const auto is_unaligned = (is_whole || has_state) && (!has_all_offsets || source.unaligned.contains(name));
-    const auto was_paused = is_whole && metadata::is_set(in_backup->second, metadata::actor_paused_key);
-    if (!actor.paused && !would_disturb_restore(actor, plan))
-      continue;
-    if (is_unaligned)
-      plan.notes.push_back(unaligned_actor_text(name));
-    else if (was_paused)
-      plan.notes.push_back("actor '" + name + "' is paused afterwards, as it was in the source");
-    else if (actor.paused)
-      plan.notes.push_back("actor '" + name + "' is paused, and stays so: if an interrupted restore has paused it, run "
-                           + "`troupe actor resume " + name + "` afterwards");
-    else
-      resumed.push_back(name);
-    if (!actor.paused)
-      plan.pauses.push_back({.name = name, .topics = topics_of_actor(actor), .resumes = !is_unaligned && !was_paused});
-  }
-  if (!resumed.empty())
-    plan.notes.push_back("these actors are paused until their topics and offsets are restored: "
-                         + some_names(plan.choices, resumed));
-  if (!plan.rewound_actors.empty())
-    plan.notes.push_back("these actors continue at the offsets of the backup, which match their restored topics: "
-                         + some_names(plan.choices, {plan.rewound_actors.begin(), plan.rewound_actors.end()}));
+  if (!replaced.empty() && !target.records_restores)
+    plan.blockers.push_back("replacing these unused topics needs metadata.version 16: "
+                            + some_names(plan.choices, replaced) + "; delete them, or "
+                            + std::string{metadata::finalize_upgrade_hint});
 }
 
 void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
@@ -303,21 +221,22 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
     plan.notes.push_back(problem + "; an older snapshot is used");
   plan.next_producer_id = std::max(plan.snapshot.image->next_producer_id() + metadata::producer_id_gap,
                                    metadata::producer_id_floor(std::max(now, plan.snapshot.taken_at)));
+  plan.command = finishing_command(plan);
   plan_restored_topics(source, target, plan);
   plan_restored_schemas(source, target, plan);
+  if (target)
+    plan_held_topics(*target, plan);
   auto has_all_offsets = plan_group_offsets(source, plan);
   plan_restored_acls(target, plan);
   if (choices.is_whole_cluster()) {
     plan.broker_configs = plan.snapshot.image->broker_configs(metadata::every_broker);
     std::erase_if(plan.broker_configs, [](const auto& one) { return is_throttle_config(one.first); });
-    plan_actor_definitions(source, target, has_all_offsets, plan);
   }
+  plan_restored_actors(source, target, has_all_offsets, plan);
   if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
     note_restore_losses(source.stored, plan);
-  if (target) {
-    plan_target_actors(source, *target, has_all_offsets, plan);
+  if (target)
     leave_out_revoked(*target, plan);
-  }
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
     plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since, "
                             "except for users and ACLs");

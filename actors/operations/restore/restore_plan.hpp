@@ -23,6 +23,7 @@ struct restore_choices {
   bool is_deleted = false;                        ///< the topics are deleted ones, whichever have their names now
   std::optional<std::set<topic_id>> live{};       ///< the source's topics, if it is running
   std::optional<metadata::writer_token> writer{}; ///< whose history counts, where there are several
+  std::string command{};                          ///< that finishes the restore, unless it is `troupe restore`
   bool lists_all = false;                         ///< messages shorten no list
 
   bool is_whole_cluster() const { return topics.empty(); }
@@ -65,6 +66,10 @@ struct restore_target {
   std::set<std::string> deleted_acls{};                  ///< by metadata::deletion_name()
   std::set<std::string> unused_topics{};                 ///< those of `topics` that have never had a record
   std::map<std::string, std::string> unchecked_topics{}; ///< those of which that is not known, with the reason
+  std::set<std::string> deleted_topics{};                ///< the names that it remembers as deleted
+  bool records_restores = true;                          ///< from metadata.version 16 on
+  /// Of unfinished restores, each with the command that finishes it; see metadata/restore_holds.hpp.
+  std::map<std::string, std::string> held_entries{};
 };
 
 enum class topic_action : std::uint8_t {
@@ -93,8 +98,11 @@ struct topic_plan {
   std::int16_t replicas = 1;
   metadata::config_overrides configs{};
   std::vector<partition_plan> partitions{};
-  bool replaces_unused = false; ///< to create it, a topic of that name is deleted that has never had a record
+  bool replaces_unused = false; ///< it takes the place of a topic of that name that has never had a record
+  bool is_unfinished = false;   ///< an earlier run has created it, and still holds it
 
+  /// Whether this restore holds it.
+  bool is_arriving() const { return action == topic_action::create || is_unfinished; }
   bool is_restored() const { return action == topic_action::create || action == topic_action::resume; }
 };
 
@@ -108,13 +116,6 @@ struct actor_plan {
   metadata::actor_configs configs;
   std::set<std::string> topics{}; ///< it must not start without them
   bool is_paused_by_restore = false;
-};
-
-/// A running actor of the target, which must not see its topics and offsets while they are being restored.
-struct actor_pause {
-  std::string name;
-  std::set<std::string> topics{}; ///< it is not resumed without them
-  bool resumes = true;
 };
 
 struct restore_plan {
@@ -132,10 +133,16 @@ struct restore_plan {
   std::vector<std::string> blockers{};   ///< nothing may be changed
   bool has_damage = false;               ///< of the kind that skips_damaged accepts
   std::set<std::string> deleted_users{}; ///< they are left out
-  std::vector<actor_pause> pauses{};
+  std::string command{};                 ///< that finishes this restore
+  /// The actors that are paused afterwards, if the target has them by then. The notes have the reasons.
+  std::set<std::string> paused_actors{};
+  std::set<std::string> waiting_actors{}; ///< of the target, which an earlier run has left stopped
   /// The target's actors whose state or outputs go back to the backup, and so must their offsets.
   std::set<std::string> rewound_actors{};
 };
+
+/// Such an actor does not run until the restore has finished.
+bool uses_arriving_topic(const metadata::actor_definition& actor, const restore_plan& plan);
 
 /// Without a target, plans for an empty cluster that is large enough.
 restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,

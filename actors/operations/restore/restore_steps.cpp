@@ -1,8 +1,9 @@
 #include "actors/operations/restore/restore_steps.hpp"
 
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/restore/restore_holding.hpp"
 #include "actors/operations/restore/restore_inputs.hpp"
-#include "actors/operations/topic_changes.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/wire_state.hpp"
 
@@ -12,22 +13,7 @@ namespace {
 
 constexpr int replacement_attempts_max = 3;
 
-result<void> remove_unused_topic(admin_client& admin, const std::string& name, bool validate_only) {
-  if (validate_only)
-    return expected_topic_deletions(admin, {name}).and_then([](const admin_client::outcomes& expected) {
-      return expected.front().to_result();
-    });
-  const auto is_unused = is_unused_topic(admin, name);
-  if (!is_unused)
-    return tl::unexpected<error>{is_unused.error()};
-  if (!*is_unused)
-    return fail(errc::in_use, "it has got records since the plan was made: stop its producers, and then delete it or "
-                              "restore it under another name");
-  return admin.delete_topic(name);
-}
-
-result<void> create_restored_topic(admin_client& admin, const restore_plan& plan, const topic_plan& topic,
-                                   bool validate_only) {
+wire::restore_topic_request request_for(const restore_plan& plan, const topic_plan& topic, bool validate_only) {
   wire::restore_topic_request request{topic.name, static_cast<std::int32_t>(topic.partitions.size()), topic.replicas};
   request.validate_only = validate_only;
   auto configs = topic.configs;
@@ -39,20 +25,120 @@ result<void> create_restored_topic(admin_client& admin, const restore_plan& plan
   for (std::int32_t index = 0; const auto& one : topic.partitions)
     request.partitions.push_back({index++, one.epoch.value(), tier::state_to_wire(one.state)});
   request.next_producer_id = plan.next_producer_id.value();
+  return request;
+}
+
+/// False if the topic was already there: another run has created it, or the response was lost.
+result<bool> create_restored_topic(admin_client& admin, const restore_plan& plan, const topic_plan& topic,
+                                   bool validate_only) {
+  const auto request = request_for(plan, topic, validate_only);
   auto created = admin_requests::restore_topic(admin, request);
-  // A client may create the topic again before the restore does.
-  for (int attempt = 1; !created && created.error() == errc::topic_already_exists; ++attempt) {
+  // A node or a client may have created an empty topic since the plan was made, or added partitions to one.
+  for (int attempt = 0; !created && created.error() == errc::topic_already_exists; ++attempt) {
     const auto origin = restored_from(admin, topic.name);
-    if (origin == topic.configs.at(std::string{restored_from_key})) // the response was lost
-      return {};
-    if (!topic.replaces_unused || origin != "" || attempt > replacement_attempts_max)
+    if (origin == topic.configs.at(std::string{restored_from_key}))
+      return attempt > 0;
+    const auto may_replace = origin.value_or("").empty() && !metadata::traits_of(topic.name).gives_out_ids;
+    if (!may_replace || attempt == replacement_attempts_max)
       break;
-    created = remove_unused_topic(admin, topic.name, validate_only);
+    created = admin_requests::confirm_unused_topic(admin, topic.name, validate_only);
+    if (!created && created.error() == errc::in_use)
+      return fail(errc::in_use, "it has got records since the plan was made: stop its producers, and then delete it or "
+                                "restore it under another name");
     if (created && !validate_only)
       created = admin_requests::restore_topic(admin, request);
   }
-  return created;
+  return created.map([] { return true; });
 }
+
+std::set<std::string> entries_to_hold(const restore_plan& plan) {
+  std::set<std::string> entries;
+  if (plan.choices.is_whole_cluster())
+    entries.emplace(metadata::held_cluster_entry);
+  for (const auto& topic : plan.topics)
+    if (topic.is_arriving())
+      entries.insert(metadata::held_topic_entry(topic.name));
+  for (const auto& actor : plan.waiting_actors)
+    entries.insert(metadata::held_actor_entry(actor));
+  return entries;
+}
+
+/// The held topics that are there, but are not ready or lack the offsets of a group.
+std::set<std::string> unfinished_topics(const restore_plan& plan, const std::set<std::string>& restored,
+                                        const serving_topics& serving, const std::set<std::string>& failed_groups) {
+  std::set<std::string> without_offsets;
+  for (const auto& name : failed_groups) {
+    for (const auto& [input, position] : plan.groups.at(name).offsets)
+      without_offsets.insert(input.topic);
+    for (const auto& [input, start] : plan.groups.at(name).share_starts)
+      without_offsets.insert(input.topic);
+  }
+  std::set<std::string> entries;
+  for (const auto& topic : plan.topics) {
+    const auto is_finished = serving.contains(topic.name) && !without_offsets.contains(topic.name);
+    if (topic.is_arriving() && restored.contains(topic.name) && !is_finished)
+      entries.insert(metadata::held_topic_entry(topic.name));
+  }
+  return entries;
+}
+
+class restore_run {
+public:
+  restore_run(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms, progress_sink& shown)
+      : admin_(admin), plan_(plan), timeout_ms_(stall_timeout_ms), shown_(shown) {}
+
+  /// Every step but the copies. Returns the topics that serve clients. After an early return, the holds stay.
+  serving_topics carry_out() {
+    outcome.is_unfinished = true;
+    if (!prepare()) {
+      outcome.is_unfinished = !holding_.cancel();
+      return {};
+    }
+    const auto restored = create_restored_topics(admin_, plan_, false, shown_, outcome);
+    // A broker with older metadata would take the name of a topic for the one that it has replaced.
+    if (!restored || !succeeds("the offsets are not restored", holding_.await_brokers()))
+      return {};
+    auto topics = await_restored_topics(admin_, *restored, timeout_ms_, shown_, outcome);
+    check_restored_records(admin_, plan_, topics, outcome);
+    // An actor that was only just starting has not shown up in the first wait.
+    if (!succeeds("the offsets are not restored", await_stopped_actors(admin_, plan_, timeout_ms_, shown_)))
+      return {};
+    const auto failed_groups = restore_offsets(admin_, plan_, topics, shown_, outcome);
+    const auto waiting = prepare_actors(admin_, plan_, topics, failed_groups, outcome);
+    if (!succeeds("the actors are not restored", waiting.map([](const auto&) {})))
+      return {};
+    auto unfinished = unfinished_topics(plan_, *restored, topics, failed_groups);
+    for (const auto& actor : *waiting)
+      unfinished.insert(metadata::held_actor_entry(actor));
+    if (succeeds("cannot record the end of the restore", holding_.end(unfinished)))
+      outcome.is_unfinished = !unfinished.empty();
+    return topics;
+  }
+
+  restore_outcome outcome;
+
+private:
+  bool prepare() {
+    if (!succeeds("nothing is restored", holding_.begin(entries_to_hold(plan_))))
+      return false;
+    restore_settings(admin_, plan_, false, outcome);
+    if (!outcome.problems.empty()) // the topics would have the wrong retention, or lack their ACLs
+      return false;
+    return succeeds("no topic is restored", await_stopped_actors(admin_, plan_, timeout_ms_, shown_));
+  }
+
+  bool succeeds(const std::string& consequence, const result<void>& step) {
+    if (!step)
+      outcome.problems.push_back(consequence + ": " + sentence_of(step.error()));
+    return step.has_value();
+  }
+
+  admin_client& admin_;
+  const restore_plan& plan_;
+  std::int64_t timeout_ms_;
+  progress_sink& shown_;
+  restore_holding holding_{admin_, plan_.command, timeout_ms_, shown_};
+};
 
 } // namespace
 
@@ -66,7 +152,7 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
              + counted(plan.topics.size(), "topic");
     });
     auto is_new = topic.action == topic_action::create;
-    if (auto created = is_new ? create_restored_topic(admin, plan, topic, validate_only) : result<void>{}; !created) {
+    if (auto created = is_new ? create_restored_topic(admin, plan, topic, validate_only) : false; !created) {
       outcome.problems.push_back("topic '" + topic.name + "' is not restored: " + sentence_of(created.error()));
       // Every further request would wait for its timeout, or bring records without their schemas.
       if (admin_requests::is_unavailable(created.error())
@@ -74,7 +160,8 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
         return std::nullopt;
     } else if (topic.is_restored()) {
       names.insert(topic.name);
-      outcome.topics += is_new;
+      if (*created)
+        outcome.created_topics.insert(topic.name);
     }
   }
   return names;
@@ -82,26 +169,11 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
 
 restore_outcome run_restore(admin_client& admin, objects::object_store& store, const restore_plan& plan,
                             std::int64_t stall_timeout_ms, progress_sink& shown) {
-  restore_outcome outcome;
-  restore_settings(admin, plan, false, outcome);
-  if (!outcome.problems.empty()) // the topics would have the wrong retention, or lack their ACLs
-    return outcome;
-  if (auto paused = pause_target_actors(admin, plan, stall_timeout_ms, shown); !paused) {
-    outcome.problems.push_back("no topic is restored: " + sentence_of(paused.error()));
-    return outcome;
-  }
-  auto names = create_restored_topics(admin, plan, false, shown, outcome);
-  if (!names) {
-    for (const auto& actor : plan.pauses)
-      outcome.notes.push_back("actor '" + actor.name + "' stays paused; resume it once the restore is complete");
-    return outcome;
-  }
-  auto topics = await_restored_topics(admin, *names, stall_timeout_ms, shown, outcome);
-  check_restored_records(admin, plan, topics, outcome);
-  auto failed_groups = restore_offsets(admin, plan, topics, shown, outcome);
-  start_restored_actors(admin, plan, topics, failed_groups, outcome);
-  await_own_backups(admin, store, plan, topics, stall_timeout_ms, shown, outcome);
-  return outcome;
+  restore_run run{admin, plan, stall_timeout_ms, shown};
+  const auto topics = run.carry_out();
+  // The copies can take hours, and the topics serve clients meanwhile. The metadata record them as borrowings.
+  await_own_backups(admin, store, plan, topics, stall_timeout_ms, shown, run.outcome);
+  return std::move(run.outcome);
 }
 
 } // namespace troupe::operations

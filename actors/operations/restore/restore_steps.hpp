@@ -11,7 +11,6 @@ namespace troupe::operations {
 
 /// What this run has added.
 struct restore_outcome {
-  std::size_t topics = 0;
   std::size_t configs = 0; ///< of brokers, groups and client metrics
   std::size_t acls = 0;
   std::size_t users = 0;
@@ -21,12 +20,15 @@ struct restore_outcome {
   std::vector<std::string> notes{};
   std::vector<std::string> problems{};
   bool lacks_records = false; ///< that the store lists
+  std::set<std::string> created_topics{};
+  bool is_unfinished = false; ///< the cluster may still hold topics or actors for it
 };
 
 /// Makes the checks of run_restore() without a change. Adds to the plan's blockers and notes, and returns the problems
 /// that the run will have besides the plan's.
 std::vector<std::string> rehearse_restore(admin_client& admin, restore_plan& plan, progress_sink& shown);
 
+/// Holds the topics in the cluster's metadata until they and their offsets are restored; see restore_holding.hpp.
 /// Waits for the topics and their copies as long as they make progress within `stall_timeout_ms`.
 restore_outcome run_restore(admin_client& admin, objects::object_store& store, const restore_plan& plan,
                             std::int64_t stall_timeout_ms, progress_sink& shown);
@@ -54,13 +56,14 @@ void check_restored_records(admin_client& admin, const restore_plan& plan, const
 std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
                                       progress_sink& shown, restore_outcome& outcome);
 
-/// Returns when the actors of restore_plan::pauses have stopped, and the rewound ones have no offsets. If one does not
-/// stop, all are resumed.
-result<void> pause_target_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
-                                 progress_sink& shown);
-/// Creates the plan's actors and resumes the paused ones, where their topics and offsets are there.
-void start_restored_actors(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
-                           const std::set<std::string>& failed_groups, restore_outcome& outcome);
+/// Waits for the actors that use a held topic.
+result<void> await_stopped_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
+                                  progress_sink& shown);
+/// Creates the plan's actors where their topics and offsets are there, and pauses restore_plan::paused_actors. Returns
+/// the target's actors that must stay stopped.
+result<std::set<std::string>> prepare_actors(admin_client& admin, const restore_plan& plan,
+                                             const serving_topics& topics, const std::set<std::string>& failed_groups,
+                                             restore_outcome& outcome);
 
 /// Waits until the topics no longer depend on their source: they have copied its objects, and a snapshot describes
 /// them.

@@ -60,7 +60,7 @@ void replay_offsets(const backup& source, const std::vector<coordinator::group_r
   auto change = [&](const std::string& name, auto edit) {
     auto& group = groups[name];
     edit(group);
-    if (group.offsets.empty() && group.share_starts.empty())
+    if (group.offsets.empty() && group.share_starts.empty() && group.deleted_offsets.empty())
       groups.erase(name);
   };
   for (const auto& one : batch) {
@@ -71,9 +71,12 @@ void replay_offsets(const backup& source, const std::vector<coordinator::group_r
       continue;
     change(commit->group, [&](saved_group& group) {
       if (!commit->value) {
-        group.offsets.erase(commit->of);
+        const auto last = group.offsets.extract(commit->of);
+        if (last && source.topics.contains(commit->of.topic) && source.snapshot.image->actors().contains(commit->group))
+          group.deleted_offsets[commit->of] = last.mapped().latest;
         return;
       }
+      group.deleted_offsets.erase(commit->of);
       auto& saved = group.offsets[commit->of];
       saved.latest = *commit->value;
       if (auto state = state_position_of(source, one); !state || !ahead.contains({state->changelog, state->partition}))

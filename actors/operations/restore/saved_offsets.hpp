@@ -18,6 +18,8 @@ struct saved_offset {
 struct saved_group {
   std::map<coordinator::partition_name, saved_offset> offsets;
   std::map<topic_partition, offset> share_starts;
+  /// Only of an actor, and of the topics to restore: the last commits before the offsets were deleted.
+  std::map<coordinator::partition_name, coordinator::stored_offset> deleted_offsets{};
 };
 
 using saved_groups = std::map<std::string, saved_group>;

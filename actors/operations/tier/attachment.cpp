@@ -2,11 +2,14 @@
 
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/restore/restore_holding.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
 #include "actors/operations/tier/attached_offsets.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
 #include "actors/operations/tier/leader_writes.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::operations {
 
@@ -116,12 +119,21 @@ result<void> delete_records_below_backups(const upkeep& run, progress_sink& show
   return {};
 }
 
-std::set<std::string> topics_taking_store(const std::vector<partition_choice>& partitions) {
-  std::set<std::string> topics;
-  for (const auto& one : partitions)
-    if (one.keeps == kept_history::store)
-      topics.insert(one.topic);
-  return topics;
+/// The restore of the newer topics adds its own.
+std::set<std::string> entries_to_hold(const attachment_plan& plan) {
+  std::set<std::string> entries{std::string{metadata::held_cluster_entry}};
+  for (const auto& one : plan.partitions)
+    if (one.keeps == kept_history::store && metadata::traits_of(one.topic).is_restorable)
+      entries.insert(metadata::held_topic_entry(one.topic));
+  return entries;
+}
+
+std::string keep_store_command_for(const std::vector<std::string>& topics) {
+  constexpr std::size_t topics_named_max = 10;
+  std::string command{keep_store_command};
+  for (std::size_t i = 0; i < std::min(topics.size(), topics_named_max); ++i)
+    command += " --topic " + topics[i];
+  return topics.size() > topics_named_max ? command + " ..." : command;
 }
 
 /// Returns how many group offsets it has moved back.
@@ -150,6 +162,25 @@ result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_pla
   if (plan.newer.restore && outcome.problems.empty())
     outcome = run_restore(run.admin, *run.store.objects, *plan.newer.restore, attach_stall_ms, shown);
   return outcome.problems.empty() ? rewound : fail(errc::busy, outcome.problems.front());
+}
+
+/// The choice of the store is recorded as a restore, from before its first change until after its last.
+result<std::size_t> carry_out_recorded(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {
+  if (run.arguments.keep != kept_history::store)
+    return carry_out_attachment(run, plan, shown);
+  restore_holding holding{run.admin, keep_store_command_for(run.arguments.topics), attach_stall_ms, shown};
+  return holding.begin(entries_to_hold(plan))
+      .and_then([&] { return carry_out_attachment(run, plan, shown); })
+      .and_then([&](std::size_t rewound) { return holding.end({}).map([rewound] { return rewound; }); });
+}
+
+/// An attached cluster has nothing left to choose, so no command could finish them.
+result<void> abandon_earlier_choices(const upkeep& run, progress_sink& shown) {
+  return plan_abandonment(run.admin, keep_store_command).and_then([&](const abandonment_plan& earlier) {
+    for (const auto& actor : earlier.paused_actors)
+      shown.warn(abandoned_actor_text(actor));
+    return abandon_restores(run.admin, earlier);
+  });
 }
 
 result<void> end_detachment(const upkeep& run, const attachment_plan& plan) {
@@ -194,8 +225,7 @@ result<attachment_plan> plan_attachment(const upkeep& run) {
   for (const auto& claim : claims.value_or(std::vector<metadata::store_claim>{})) // its last heads may be in flight
     writers.insert(claim.writer);
   auto partitions = claims.and_then([&](const auto&) { return plan_partition_choices(run, *cluster, &writers); });
-  auto newer = partitions.and_then(
-      [&](const auto& all) { return plan_newer_metadata(run, *cluster, topics_taking_store(all)); });
+  auto newer = partitions.and_then([&](const auto&) { return plan_newer_metadata(run, *cluster); });
   if (!newer)
     return fail(std::move(newer));
   if (cluster->generation > 0 && !cluster->is_detached && !claims->empty() && claims->back().writer != cluster->writer
@@ -225,13 +255,16 @@ result<attachment_plan> plan_attachment(const upkeep& run) {
 
 result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {
   const auto is_whole = run.arguments.topics.empty() && run.arguments.keep != kept_history::additions;
-  return carry_out_attachment(run, plan, shown).and_then([&](std::size_t rewound) {
-    return (is_whole ? end_detachment(run, plan) : result<void>{}).map([&] {
-      if (is_whole)
-        remove_kept_topics(run, plan.cluster, plan.newer, shown);
-      return attachment_outcome{rewound, is_whole};
-    });
-  });
+  const auto rewound = carry_out_recorded(run, plan, shown);
+  if (!rewound)
+    return tl::unexpected<error>{rewound.error()};
+  if (!is_whole)
+    return attachment_outcome{*rewound, false};
+  auto ended = abandon_earlier_choices(run, shown).and_then([&] { return end_detachment(run, plan); });
+  if (!ended)
+    return fail(std::move(ended));
+  remove_kept_topics(run, plan.cluster, plan.newer, shown);
+  return attachment_outcome{*rewound, true};
 }
 
 } // namespace troupe::operations

@@ -6,6 +6,7 @@
 #include "actors/scheduler/blocking_section.hpp"
 #include "actors/tier/tier_service.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -87,9 +88,24 @@ void partition_manager_state::forget_in_features(const topic_id& topic) {
     settings_.environment.cached->forget(topic);
 }
 
-void partition_manager_state::add_feature_options(const metadata::topic& topic, metadata::topic_options& options) {
+void partition_manager_state::add_feature_options(const metadata::topic& topic,
+                                                  metadata::topic_options& options) const {
   if (topic.is_mirror())
     options.mirror_link = topic.mirror->link;
+  options.is_held_by_restore = metadata::find_topic_hold(*next_.image, topic.name) != nullptr;
+  if (suspends_retention_) {
+    options.retention_ms = -1;
+    options.retention_bytes = -1;
+  }
+}
+
+/// The store's history may have a longer retention than these metadata. Until the cluster has compared the two, that is
+/// unknown, but the store may be down for long, so a full disk ends that wait.
+bool partition_manager_state::review_retention() {
+  const auto& ownership = next_.image->store_ownership();
+  const auto is_unknown = ownership.status == metadata::store_status::starting && ownership.generation > 0;
+  const auto suspends = settings_.environment.tier && (ownership.is_detached() || (is_unknown && !any_disk_is_full()));
+  return std::exchange(suspends_retention_, suspends) != suspends;
 }
 
 void partition_manager_state::find_cached_topics(const metadata_update& update, bool everything) {

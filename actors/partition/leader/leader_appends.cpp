@@ -77,6 +77,11 @@ errc leader_appends::validate(append_request& request, append_reply& reply) {
     return code;
   if (marker_in(request)) // no topic setting may keep a transaction from ending
     return errc::none;
+  // Checked here, after every stage that can delay a batch: a restore relies on the log not growing from now on.
+  if (context_.options.is_held_by_restore) {
+    reply.message = "the topic refuses writes until its restore has finished: see `troupe status`";
+    return errc::not_enough_replicas; // which clients retry
+  }
   return validate_append(context_, log().options().segment_bytes, request, reply);
 }
 

@@ -55,10 +55,11 @@ void partition_manager_state::update(const metadata_update& update) {
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
   update_features(update);
+  const auto changes_retention = review_retention();
   directories_.update(update, !plays_ || update.delta->everything);
   if (!std::exchange(plays_, true) || update.delta->everything)
     take_whole_image(*update.image, before.get());
-  else if (update.delta->broker_configs || update.image->level() != before->level())
+  else if (update.delta->broker_configs || changes_retention || update.image->level() != before->level())
     update.image->for_each_topic([this](const metadata::topic& topic) { take_topic(topic, true); });
   for (auto& removed : update.delta->removed_topics)
     remove_topic(*removed);

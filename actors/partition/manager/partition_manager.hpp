@@ -61,7 +61,9 @@ private:
   void update_features(const metadata_update& update);
   void tick_features();
   void forget_in_features(const topic_id& topic);
-  static void add_feature_options(const metadata::topic& topic, metadata::topic_options& options);
+  void add_feature_options(const metadata::topic& topic, metadata::topic_options& options) const;
+  /// Returns whether `suspends_retention_` has changed.
+  bool review_retention();
   void report_logs_later();
   void report_logs();
   void find_cached_topics(const metadata_update& update, bool everything);
@@ -110,6 +112,7 @@ private:
   std::set<topic_id> cached_;       ///< the topics that use write caching
   bool is_caching_blocked_ = false; ///< they could not be stored
   bool is_log_report_due_ = false;
+  bool suspends_retention_ = false;
   connected_peers connected_;
   proposal_desk proposals_;
   log_cleaner_actor cleaner_; ///< null: there was nothing to compact yet

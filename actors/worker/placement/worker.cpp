@@ -14,6 +14,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/metadata_version.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
@@ -139,6 +140,7 @@ private:
       if (!definition->inputs.empty())
         inputs[actor] = definition->inputs.front();
       graph->add(graph_actor_of(*definition, types_->traits_of(*definition)));
+      definition->paused |= metadata::is_held_by_restore(*image_, *definition);
       if (definition->paused)
         paused_.insert(actor);
       if (types_->resolves_here(*definition))

@@ -274,6 +274,16 @@ void serialize(Archive& archive, declaration_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, restore_hold& r, unsigned version) {
+  fields<restore_hold>(archive, version, r.command, r.token, r.empty_partitions, r.checked_topic);
+}
+
+template <class Archive>
+void serialize(Archive& archive, restore_hold_record& r, unsigned version) {
+  fields<restore_hold_record>(archive, version, r.entry, r.hold);
+}
+
+template <class Archive>
 void serialize(Archive& archive, unclean_election_record& r, unsigned version) {
   fields<unclean_election_record>(archive, version, r.topic, r.partition, r.epoch);
 }
@@ -338,5 +348,7 @@ TROUPE_ARCHIVED_CLASS(local_start_record, 1)
 TROUPE_ARCHIVED_CLASS(borrowing_record, 1)
 TROUPE_ARCHIVED_CLASS(borrowing_survey_record, 1)
 TROUPE_ARCHIVED_CLASS(declaration_record, 1)
+TROUPE_ARCHIVED_CLASS(restore_hold, 1)
+TROUPE_ARCHIVED_CLASS(restore_hold_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

@@ -54,6 +54,16 @@ void serialize(Archive& archive, restore_topic& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, alter_restore_holds& r, unsigned version) {
+  fields<alter_restore_holds>(archive, version, r.command, r.held, r.released);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_empty_partitions& r, unsigned version) {
+  fields<report_empty_partitions>(archive, version, r.node, r.topic, r.token, r.partitions);
+}
+
+template <class Archive>
 void serialize(Archive& archive, store_claim& r, unsigned version) {
   fields<store_claim>(archive, version, r.generation, r.writer);
 }
@@ -84,6 +94,8 @@ TROUPE_ARCHIVED_CLASS(tier_commit, 1)
 TROUPE_ARCHIVED_CLASS(commit_tiers, 1)
 TROUPE_ARCHIVED_CLASS(restore_topic::item, 1)
 TROUPE_ARCHIVED_CLASS(restore_topic, 1)
+TROUPE_ARCHIVED_CLASS(alter_restore_holds, 1)
+TROUPE_ARCHIVED_CLASS(report_empty_partitions, 1)
 TROUPE_ARCHIVED_CLASS(store_claim, 1)
 TROUPE_ARCHIVED_CLASS(foreign_head, 1)
 TROUPE_ARCHIVED_CLASS(report_store, 1)

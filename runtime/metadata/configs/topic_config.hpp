@@ -89,7 +89,8 @@ struct topic_options {
   /// They apply only with `remote_storage`, and are then never -2.
   std::int64_t local_retention_ms = -2;
   std::int64_t local_retention_bytes = -2;
-  std::string mirror_link{}; ///< the cluster link of a read-only mirror; no config sets it
+  std::string mirror_link{};       ///< the cluster link of a read-only mirror; no config sets it
+  bool is_held_by_restore = false; ///< it refuses writes; no config sets it
   bool key_schema_validation = false;
   bool value_schema_validation = false;
   subject_strategy key_subject_strategy = subject_strategy::topic_name;

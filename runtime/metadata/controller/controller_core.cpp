@@ -7,6 +7,7 @@
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/controller/log_comparison.hpp"
 #include "runtime/metadata/controller/partition_control.hpp"
+#include "runtime/metadata/controller/restore_control.hpp"
 #include "runtime/metadata/controller/security_control.hpp"
 #include "runtime/metadata/controller/tier_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
@@ -85,10 +86,10 @@ decision controller_core::decide(const command& what, std::int64_t now_ms) {
   auto& s = *state_;
   draft made{s.tentative, s.config, s.random, now_ms};
   auto decide_one = [&](const auto& concrete) {
-    auto answer = dispatch(concrete, cluster_control{made, *image(), features()},
-                           broker_control{made, *image(), s.liveness, features()}, topic_control{made},
-                           partition_control{made, network(), s.logs}, config_control{made}, security_control{made},
-                           balance_control{made, s.balancer}, tier_control{made}, link_control{made});
+    auto answer = dispatch(
+        concrete, cluster_control{made, *image(), features()}, broker_control{made, *image(), s.liveness, features()},
+        topic_control{made}, partition_control{made, network(), s.logs}, config_control{made}, security_control{made},
+        balance_control{made, s.balancer}, tier_control{made}, link_control{made}, restore_control{made});
     if constexpr (requires { concrete.validate_only; })
       if (concrete.validate_only)
         made.discard();

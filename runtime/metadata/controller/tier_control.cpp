@@ -1,6 +1,7 @@
 #include "runtime/metadata/controller/tier_control.hpp"
 
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/controller/restore_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 
@@ -157,7 +158,8 @@ create_topics_reply tier_control::decide(const restore_topic& what) {
 }
 
 error tier_control::restore(const restore_topic& what, created_topic& answer) {
-  answer = topic_control{into()}.create_one(what.topic);
+  const auto wanted = restore_control{into()}.remove_unused(what.topic);
+  answer = topic_control{into()}.create_one(wanted);
   auto created = image().share_topic(answer.id);
   if (!created)
     return answer.what;

@@ -135,6 +135,10 @@ public:
       return copy_borrowed_objects{id()};
     case 42:
       return report_acl_rules{node(), epoch(), flip(), text(), flip()};
+    case 43:
+      return alter_restore_holds{text(), {text(), "topic orders"}, {text()}};
+    case 44:
+      return report_empty_partitions{node(), id(), 7, {{partition(), leader_epoch{1}}}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -151,6 +151,10 @@ public:
       return borrowing_survey_record{static_cast<std::uint64_t>(number())};
     case 46:
       return declaration_record{text(), text(), flip()};
+    case 47:
+      if (flip())
+        return restore_hold_record{text(), std::nullopt};
+      return restore_hold_record{text(), restore_hold{text(), random_.next(), {partition_id{number()}}, id()}};
     }
     CHECK(false, "a kind that there is not");
   }
