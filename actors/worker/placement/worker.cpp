@@ -53,6 +53,7 @@ public:
     }
     report_.own_types = settings_.own_types;
     report_.traits = traits_to_report(settings_);
+    report_.program_version = settings_.program_version;
     report_.level = static_cast<std::int16_t>(metadata::metadata_level::latest);
   }
 
@@ -294,6 +295,7 @@ private:
     now.own_types = report_.own_types;
     now.level = report_.level;
     now.traits = report_.traits;
+    now.program_version = report_.program_version;
     now.messages = report_.messages;
     now.has_tasks = report_.has_tasks;
     now.crashed = trials_->crashed();
