@@ -52,7 +52,8 @@ public:
 
   /// `written` is the value as it stands in the file. A relative path is looked up here, and then in `directory`.
   result<void> set(const std::string& key, std::string written, const std::filesystem::path& directory = {}) {
-    if (std::error_code ignored; key.ends_with(".location") && !written.empty() && written != "probe")
+    const auto is_path = key.ends_with(".location") || key.ends_with(".file");
+    if (std::error_code ignored; is_path && !written.empty() && written != "probe")
       written = std::filesystem::absolute(
           std::filesystem::exists(written, ignored) ? written : (directory / written).string(), ignored);
     if (security::parse_properties(key + '=' + written + '\n')[key].verbatim != written)

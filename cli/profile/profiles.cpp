@@ -20,6 +20,7 @@ const std::vector<std::string_view>& profile_keys() {
       "sasl.username sasl.password sasl.jaas.config sasl.login.callback.handler.class sasl.oauthbearer.method "
       "sasl.oauthbearer.token.endpoint.url sasl.oauthbearer.scope sasl.oauthbearer.client.id "
       "sasl.oauthbearer.client.secret sasl.oauthbearer.client.credentials.client.id "
+      "sasl.oauthbearer.grant.type sasl.oauthbearer.jwt.retriever.class "
       "sasl.oauthbearer.client.credentials.client.secret https.ca.location https.ca.pem ssl.ca.location ssl.ca.pem "
       "ssl.truststore.location ssl.truststore.certificates ssl.truststore.password ssl.truststore.type "
       "ssl.keystore.location ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.password ssl.keystore.type "
@@ -135,12 +136,13 @@ bool is_profile_key(std::string_view key) {
   constexpr std::string_view registry = "schema.registry.";
   if (RE2::PartialMatch(std::string{key}, R"(^schema\.registry\.(ssl|basic|bearer)\.)"))
     key.remove_prefix(registry.size());
-  return std::ranges::count(profile_keys(), key) > 0;
+  return std::ranges::count(profile_keys(), key) > 0 || key.starts_with("sasl.oauthbearer.assertion.");
 }
 
 std::string shown_profile_value(const std::string& key, const std::string& value) {
-  auto is_secret = RE2::PartialMatch(key, R"((password|secret|jaas\.config|\.key|key\.pem|user\.info|token)$)")
-                   || value.find("PRIVATE KEY") != value.npos;
+  auto is_secret =
+      RE2::PartialMatch(key, R"((password|passphrase|secret|jaas\.config|\.key|key\.pem|user\.info|token)$)")
+      || value.find("PRIVATE KEY") != value.npos;
   return is_secret && !value.empty() ? "(hidden)" : without_credentials(value);
 }
 

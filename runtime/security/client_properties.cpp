@@ -1,10 +1,13 @@
 // Translates the properties of Kafka's Java client and of librdkafka into client_security.
 #include "runtime/base/clock.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/security/config_providers.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/security/json_fields.hpp"
 #include "runtime/security/key_store.hpp"
 #include "runtime/security/properties.hpp"
 #include "runtime/security/text.hpp"
+#include "runtime/security/token_assertion.hpp"
 #include <troupe/client_security.hpp>
 
 #include <filesystem>
@@ -14,17 +17,30 @@ namespace troupe::security {
 
 namespace {
 
-/// Gets tokens with the client credentials grant (RFC 6749, 4.4), and reuses each for half its lifetime.
+constexpr std::string_view assertion_grant = "urn:ietf:params:oauth:grant-type:jwt-bearer";
+
+using jwt_source = std::function<result<std::string>()>;
+
+/// Gets tokens from an OAuth server (RFC 6749, 4.4; RFC 7523), and reuses each for half its lifetime.
 class token_endpoint {
 public:
-  explicit token_endpoint(http_request request) : request_(std::move(request)) {}
+  /// If there is an `assertion`, each request gets a new one in the form's field `assertion_field`.
+  token_endpoint(http_request request, jwt_source assertion, std::string assertion_field)
+      : request_(std::move(request)), assertion_(std::move(assertion)), assertion_field_(std::move(assertion_field)) {}
 
   result<std::string> current() {
     std::lock_guard lock{mutex_};
     auto now_ms = system_clock{}.monotonic_ns() / ns_per_ms;
     if (!token_.empty() && now_ms < refresh_at_ms_)
       return token_;
-    auto response = http_fetch(request_);
+    auto request = request_;
+    if (assertion_) {
+      auto assertion = assertion_();
+      if (!assertion)
+        return assertion;
+      request.form.emplace_back(assertion_field_, std::move(*assertion));
+    }
+    auto response = http_fetch(request);
     if (!response)
       return fail(response.error() == errc::timed_out ? errc::timed_out : errc::io_error,
                   "cannot reach the token endpoint: " + response.error().detail);
@@ -40,6 +56,8 @@ public:
 
 private:
   http_request request_;
+  jwt_source assertion_;
+  std::string assertion_field_;
   std::mutex mutex_;
   std::string token_;
   std::int64_t refresh_at_ms_ = 0;
@@ -122,7 +140,16 @@ private:
 
   std::string trusted(const std::string& key) { return trusted(key, value(key), value("ssl.truststore.password")); }
 
+  /// Kafka's own classes do what this reader does.
+  void reject_plug_in(const std::string& key) {
+    if (const auto type = value(key); !type.empty() && !type.starts_with("org.apache.kafka."))
+      reject(key, "Java plug-ins are not supported");
+  }
+
   void read_tls() {
+    reject_plug_in("ssl.engine.factory.class");
+    if (!value("ssl.crl.location").empty())
+      reject("ssl.crl.location", "revocation lists are not supported");
     for (auto* key : {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.location", "ssl.ca.pem"})
       settings_.ca_pem += trusted(key);
     for (auto* key : {"ssl.keystore.location", "ssl.keystore.certificate.chain", "ssl.keystore.key",
@@ -140,6 +167,9 @@ private:
   }
 
   void read_sasl() {
+    for (const auto* plug_in : {"sasl.login.class", "sasl.login.callback.handler.class",
+                                "sasl.client.callback.handler.class", "sasl.oauthbearer.jwt.retriever.class"})
+      reject_plug_in(plug_in);
     auto* key = properties_.contains("sasl.mechanisms") ? "sasl.mechanisms" : "sasl.mechanism";
     if (auto mechanism = parse_mechanism(value(key)))
       settings_.mechanism = *mechanism;
@@ -157,15 +187,102 @@ private:
       read_token_source();
   }
 
+  std::int64_t seconds(const std::string& key, std::int64_t fallback) {
+    const auto number = strings::to_number<std::uint32_t>(value(key, std::to_string(fallback)));
+    if (!number)
+      reject(key, "expected a number of seconds");
+    return number.value_or(0);
+  }
+
+  void read_assertion_template(const std::string& key, assertion_settings& into) {
+    const auto text = read_small_file(resolve(value(key)));
+    if (!text)
+      return reject(key, text.error().detail);
+    const auto document = parse_json(*text);
+    auto part = [&](const char* name) { return document.contains(name) ? document[name] : nlohmann::json::object(); };
+    if (!document.is_object() || !part("header").is_object() || !part("payload").is_object())
+      return reject(key, "expected JSON with the objects header and payload");
+    into.header = part("header");
+    into.claims = part("payload");
+  }
+
+  /// Null if the file asks for no assertion.
+  jwt_source read_assertion() {
+    const std::string prefix = "sasl.oauthbearer.assertion.";
+    if (const auto file = value(prefix + "file"); !file.empty())
+      return token_in_file(file);
+    const auto key_file = prefix + "private.key.file";
+    if (value(key_file).empty()) {
+      if (const auto other = properties_.lower_bound(prefix);
+          other != properties_.end() && other->first.starts_with(prefix))
+        reject(other->first, "needs " + key_file + " or " + prefix + "file");
+      return nullptr;
+    }
+    const auto key = read_small_file(resolve(value(key_file))).and_then([&](const std::string& content) {
+      return open_key_store(content, value(prefix + "private.key.passphrase"));
+    });
+    if (!key)
+      reject(key_file, key.error().detail);
+    assertion_settings assertion{.algorithm = strings::upper(value(prefix + "algorithm", "RS256")),
+                                 .key_pem = key.value_or(key_pair{}).key,
+                                 .valid_after_s = seconds(prefix + "claim.exp.seconds", 300),
+                                 .valid_before_s = seconds(prefix + "claim.nbf.seconds", 60),
+                                 .has_id = is_same_name(value(prefix + "claim.jti.include"), "true")};
+    if (!value(prefix + "template.file").empty())
+      read_assertion_template(prefix + "template.file", assertion);
+    for (const auto* claim : {"iss", "sub", "aud"})
+      if (const auto text = value(prefix + "claim." + claim); !text.empty())
+        assertion.claims[claim] = text;
+    if (const auto trial = make_assertion(assertion, 0); !trial)
+      reject(prefix + "algorithm", trial.error().detail);
+    return [assertion] { return make_assertion(assertion, system_clock{}.wall().value() / 1000); };
+  }
+
+  /// Reads the file each time, because another program renews it.
+  jwt_source token_in_file(const std::string& file) const {
+    return [path = resolve(file)] {
+      return read_secret_file(path).map([](const secret& token) { return token.reveal(); });
+    };
+  }
+
+  /// An assertion is either the grant itself, or takes the place of the client's secret.
+  void read_grant(http_request request) {
+    const std::string prefix = "sasl.oauthbearer.";
+    auto assertion = read_assertion();
+    const auto by_class = value(prefix + "jwt.retriever.class").ends_with(".JwtBearerJwtRetriever");
+    const auto grant = value(prefix + "grant.type", by_class ? std::string{assertion_grant} : "client_credentials");
+    if (grant != "client_credentials" && grant != assertion_grant)
+      reject(prefix + "grant.type", "expected client_credentials or " + std::string{assertion_grant});
+    if (grant == assertion_grant && !assertion)
+      reject(prefix + "assertion.private.key.file", "the grant jwt-bearer needs this, or " + prefix + "assertion.file");
+    request.form.emplace_back("grant_type", grant);
+    if (auto scope = value(prefix + "scope", jaas_["scope"]); !scope.empty())
+      request.form.emplace_back("scope", scope);
+    if (assertion) {
+      const auto client_id = std::exchange(request.security.username, {});
+      request.security.password = {};
+      if (grant != assertion_grant && !client_id.empty())
+        request.form.emplace_back("client_id", client_id);
+      if (grant != assertion_grant)
+        request.form.emplace_back("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
+    }
+    const auto endpoint = std::make_shared<token_endpoint>(std::move(request), std::move(assertion),
+                                                           grant == assertion_grant ? "assertion" : "client_assertion");
+    settings_.token = [endpoint] { return endpoint->current(); };
+  }
+
   void read_token_source() {
     const std::string prefix = "sasl.oauthbearer.";
+    if (!value(prefix + "extensions").empty())
+      reject(prefix + "extensions", "SASL extensions are not supported");
+    for (const auto& [option, text] : jaas_)
+      if (option.starts_with("extension_"))
+        reject("sasl.jaas.config", "SASL extensions such as " + option + " are not supported");
     http_request request{value(prefix + "token.endpoint.url")};
     if (request.url.empty())
       return;
     if (auto file = path_of_url(request.url)) {
-      settings_.token = [path = resolve(*file)] {
-        return read_secret_file(path).map([](const secret& token) { return token.reveal(); });
-      };
+      settings_.token = token_in_file(*file);
       return;
     }
     if (!is_private_url(request.url))
@@ -179,10 +296,7 @@ private:
         verbatim(prefix + "client.id", value(prefix + "client.credentials.client.id", jaas_["clientId"]));
     request.security.password =
         verbatim(prefix + "client.secret", value(prefix + "client.credentials.client.secret", jaas_["clientSecret"]));
-    request.form.emplace_back("grant_type", "client_credentials");
-    if (auto scope = value(prefix + "scope", jaas_["scope"]); !scope.empty())
-      request.form.emplace_back("scope", scope);
-    settings_.token = [endpoint = std::make_shared<token_endpoint>(std::move(request))] { return endpoint->current(); };
+    read_grant(std::move(request));
   }
 
   std::string path_;
@@ -200,7 +314,7 @@ result<property_map> read_properties(const std::string& path) {
     return fail(std::move(text));
   if (text->find('\0') != std::string::npos)
     return fail(errc::invalid_config, path + " is not UTF-8 text");
-  return parse_properties(*text);
+  return resolve_config_providers(path, parse_properties(*text), provider_sources::of_process());
 }
 
 result<client_properties> to_client_properties(const std::string& path, property_map properties) {

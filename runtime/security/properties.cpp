@@ -3,6 +3,7 @@
 #include "runtime/security/text.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/security/json_fields.hpp"
 #include <utility>
 
@@ -33,6 +34,16 @@ std::string unescape_java(std::string_view text) {
   return out;
 }
 
+/// Java reads a properties file as Latin-1, but most are written in UTF-8 today.
+std::string from_latin1_unless_utf8(std::string_view text) {
+  if (is_utf8(text))
+    return std::string{text};
+  std::string converted;
+  for (const unsigned char byte : text)
+    append_utf8(converted, byte);
+  return converted;
+}
+
 bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
 
 } // namespace
@@ -53,22 +64,30 @@ property_map parse_properties(std::string_view text) {
     auto value = without_blanks(std::string_view{line}.substr(key.size()));
     if (value.starts_with('=') || value.starts_with(':'))
       value = without_blanks(value.substr(1));
-    found[strings::lower(key)] = {unescape_java(value), std::string{value}, number};
+    found[strings::lower(key)] = {unescape_java(from_latin1_unless_utf8(value)), std::string{value}, number};
   }
   return found;
 }
 
 result<std::map<std::string, std::string>> parse_jaas_options(std::string_view text) {
-  static const RE2 head{R"(\s*\S+\s+(?i:required|requisite|sufficient|optional))", RE2::Latin1};
-  static const RE2 option{R"re(\s*([\w.-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s;"']+)))re",
-                          RE2::Latin1};
-  static const RE2 end{R"(\s*;?\s*)", RE2::Latin1};
+  static const RE2 gap{R"((?:\s|//[^\n]*|/\*(?s:.*?)\*/)*)", RE2::Latin1}; // blanks and comments
+  static const RE2 login_module{R"([^\s/]+)", RE2::Latin1};
+  static const RE2 flag{"(?i:required|requisite|sufficient|optional)", RE2::Latin1};
+  static const RE2 name{R"(([\w.-]+)\s*=)", RE2::Latin1};
+  static const RE2 value{R"re("((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s;"']+))re", RE2::Latin1};
   re2::StringPiece rest{text.data(), text.size()};
   std::map<std::string, std::string> options;
-  auto has_head = RE2::Consume(&rest, head);
-  for (std::string key, doubled, single, bare; RE2::Consume(&rest, option, &key, &doubled, &single, &bare);)
+  auto take = [&](const RE2& token, auto... groups) {
+    return RE2::Consume(&rest, gap) && RE2::Consume(&rest, token, groups...);
+  };
+  auto is_valid = take(login_module) && take(flag);
+  for (std::string key, doubled, single, bare; is_valid && take(name, &key);) {
+    is_valid = take(value, &doubled, &single, &bare);
     options[key] = unescape_java(doubled + single) + bare;
-  if (!has_head || !RE2::FullMatch(rest, end))
+  }
+  if (!rest.empty() && rest[0] == ';')
+    rest.remove_prefix(1);
+  if (!is_valid || !RE2::Consume(&rest, gap) || !rest.empty())
     return fail(errc::invalid_config, R"(expected LOGIN_MODULE required username="..." password="...";)");
   return options;
 }

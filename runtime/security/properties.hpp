@@ -8,7 +8,7 @@
 namespace troupe::security {
 
 struct property {
-  std::string value;    ///< with Java's escapes decoded
+  std::string value;    ///< in UTF-8, with Java's escapes decoded
   std::string verbatim; ///< as librdkafka reads it
   unsigned line = 0;
   std::string written_key{}; ///< for errors, if the file has it under another key
@@ -19,7 +19,7 @@ using property_map = std::map<std::string, property, std::less<>>;
 /// Keys are converted to lower case. The last value of a repeated key counts.
 property_map parse_properties(std::string_view text);
 
-/// Errors name the file.
+/// Also resolves the references to config providers. Errors name the file.
 result<property_map> read_properties(const std::string& path);
 
 /// As read_client_properties(), for the properties that were read from `path`.

@@ -2,6 +2,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/authorizer.hpp"
+#include "runtime/security/config_providers.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/principal_mapper.hpp"
 #include "runtime/security/properties.hpp"
@@ -33,7 +34,13 @@ void exchange(sasl_mechanism mechanism, std::string_view lines) {
 
 void read_configuration(std::string_view text) {
   for (const auto& [key, entry] : parse_properties(text))
-    CHECK(entry.value.size() <= entry.verbatim.size());
+    CHECK(entry.value.size() <= 2 * entry.verbatim.size()); // a byte of Latin-1 becomes two
+  const provider_sources sources{[](const std::string& name) { return std::optional{name}; },
+                                 [text](const std::string&) { return result<std::string>{text}; }};
+  if (const auto resolved = resolve_config_providers("file", parse_properties(text), sources))
+    CHECK(resolved->size() == parse_properties(text).size());
+  if (const auto found = parse_secret(text, "file"))
+    CHECK(!found->empty() && text.find(found->reveal()) != text.npos);
   static_cast<void>(parse_jaas_options(text));
   static_cast<void>(parse_jaas_users(text));
   static_cast<void>(parse_super_users(std::string{text}));

@@ -61,7 +61,7 @@ def a_secret_is_checked_replaced_and_never_shown():
 
         (folder / "hook").write_text("\n")
         with node.web.start_request(TARGET, BODY) as waiting:
-            expect(lambda: "its file is blank" in node.run("actor", "describe", "guard").text, True, "the error")
+            expect(lambda: "is empty" in node.run("actor", "describe", "guard").text, True, "the error")
             (folder / "hook").write_text("another")
             check_contains(waiting.recv(4_096).decode(), " 403 ")
         check_equal(
