@@ -127,8 +127,7 @@ result<value> parse(std::string_view text, input what) {
                                      + std::to_string(limits::record_bytes));
   if (auto zero = text.find('\0'); zero != text.npos) // the lexer would take it for the end
     return fail(mistake, "invalid JSON at byte " + std::to_string(zero) + ": a zero byte");
-  tree_builder builder{mistake, is_record ? limits::record_values : limits::schema_values,
-                       what == input::schemaless_record};
+  tree_builder builder{mistake, is_record ? limits::record_values : limits::schema_values, what != input::record};
   if (!nlohmann::json::sax_parse(text.begin(), text.end(), &builder, nlohmann::json::input_format_t::json, true,
                                  what == input::schema_with_comments))
     return tl::unexpected{std::move(builder.failure)};

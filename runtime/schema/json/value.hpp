@@ -34,8 +34,8 @@ struct value {
 
 enum class input : std::uint8_t { schema, schema_with_comments, record, schemaless_record };
 
-/// Applies the limits and the error code of the kind of input. Repeated keys are an error, except in a
-/// schemaless_record, which keeps the last.
+/// Applies the limits and the error code of the kind of input. Repeated keys are an error in a record.
+/// The other kinds keep the last.
 result<value> parse(std::string_view text, input what);
 
 enum class spelling : std::uint8_t {

@@ -173,6 +173,11 @@ bool read_default(const keyword_use& use) {
   return true;
 }
 
+bool read_unchecked(const keyword_use& use) {
+  use.made.unchecked_types |= types::string;
+  return true;
+}
+
 enum class role : std::uint8_t {
   constraint,
   other,
@@ -215,6 +220,9 @@ keyword_table make_keyword_table() {
       {"minLength", {read_count<&node::length, least>}},
       {"maxLength", {read_count<&node::length, most>}},
       {"pattern", {read_text_pattern}},
+      {"format", {read_unchecked, draft::v4, role::other}},
+      {"contentEncoding", {read_unchecked, draft::v7, role::other}},
+      {"contentMediaType", {read_unchecked, draft::v7, role::other}},
       {"prefixItems", {read_subschemas<&node::prefix_items>, draft::v2020}},
       {"items", {read_items}},
       {"additionalItems", {read_additional_items}},

@@ -47,8 +47,10 @@ bool resolve_reference(node_reader& reader, node& from, const json::value& keywo
   auto uri = without_fragment(keyword.text);
   auto fragment = fragment_of(keyword.text);
   const auto* scope = find_resource(*from.scope, uri);
-  if (!scope && is_meta_schema(uri))
+  if (!scope && is_meta_schema(uri)) {
+    from.unchecked_types = types::all;
     return true;
+  }
   if (!scope)
     return reader.mistake(keyword, "no reference is named " + in_quotes(uri)
                                        + "; schemas are never fetched, so register it and add a reference");

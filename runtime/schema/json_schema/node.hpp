@@ -56,6 +56,8 @@ struct node {
   bool has_constraints = false;                                     // any of the members from here to `otherwise`
   std::optional<std::map<std::string, const json::value*>> allowed; // enum and const, by canonical text
 
+  type_set unchecked_types = 0; // of the instances that may fail a keyword which is not checked, such as `format`
+
   std::optional<bound> minimum, maximum;
   std::optional<json::number> multiple_of;
 

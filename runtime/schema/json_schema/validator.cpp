@@ -3,6 +3,8 @@
 #include "runtime/base/text.hpp"
 #include "runtime/schema/limits.hpp"
 
+#include <utility>
+
 namespace troupe::schema::json_schema {
 
 namespace {
@@ -19,6 +21,15 @@ bool validator::invalid(std::string message) {
 
 bool validator::exhausted() {
   return failure.set(errc::too_large, "the record takes too many steps to check against the schema");
+}
+
+validator::outcome validator::weigh(const node& schema, const json::value& instance, marks evaluated) {
+  const auto was_unknown = std::exchange(is_unknown_, false);
+  const auto is_accepted = check_apart(schema, instance, evaluated);
+  const auto is_unknown = std::exchange(is_unknown_, was_unknown);
+  if (!is_accepted)
+    return outcome::invalid;
+  return is_unknown ? outcome::unknown : outcome::valid;
 }
 
 bool validator::check(const node& schema, const json::value& instance, marks evaluated) {
@@ -74,6 +85,8 @@ bool validator::check_keywords(const node& schema, const json::value& instance, 
       || (instance.is(json::kind::array) && !check_array(schema, instance, evaluated))
       || (instance.is(json::kind::object) && !check_object(schema, instance, evaluated)))
     return false;
+  if (schema.unchecked_types != 0 && (schema.unchecked_types & type_of(instance)))
+    is_unknown_ = true;
   for (const auto* part : schema.all_of)
     if (!check(part == schema.dynamic_target ? dynamic_target_of(schema) : *part, instance, evaluated))
       return false;
@@ -135,7 +148,9 @@ bool validator::check_string(const node& schema, const json::value& instance) {
     return true;
   if (!work_.spend(schema.text_pattern->cost(instance.text)))
     return exhausted();
-  return schema.text_pattern->matches(instance.text).value_or(true)
+  const auto matches = schema.text_pattern->matches(instance.text);
+  is_unknown_ |= !matches.has_value();
+  return matches.value_or(true)
          || invalid("expected a match of " + in_quotes(schema.text_pattern->source()) + ", found "
                     + json::describe(instance));
 }
@@ -155,18 +170,23 @@ bool validator::check_array(const node& schema, const json::value& instance, mar
 }
 
 bool validator::check_contains(const node& schema, const json::value& instance, marks evaluated) {
-  std::size_t count = 0;
+  std::size_t certain = 0;
+  std::size_t possible = 0;
   for (std::size_t i = 0; i < instance.items.size(); ++i) {
-    if (!check(*schema.contains, instance.items[i], nullptr)) {
+    const auto found = weigh(*schema.contains, instance.items[i], nullptr);
+    if (found == outcome::invalid) {
       if (failure.is_limit())
         return false;
       continue;
     }
-    ++count;
+    ++possible;
+    certain += found == outcome::valid ? 1 : 0;
     if (evaluated && schema.scope->version >= draft::v2020)
       (*evaluated)[i] = true;
   }
-  return check_count(schema.contains_count, count, "items that match \"contains\"");
+  const auto& range = schema.contains_count;
+  is_unknown_ |= certain < range.least || possible > range.most || (evaluated && certain < possible);
+  return check_count(range, std::clamp(range.least, certain, possible), "items that match \"contains\"");
 }
 
 bool validator::check_unique(const json::value& instance) {
@@ -218,6 +238,7 @@ bool validator::check_member(const node& schema, const json::value& instance, st
       return exhausted();
     auto match = expression->matches(key);
     is_covered |= match.value_or(true);
+    is_unknown_ |= !match.has_value();
     if (match != false && !check_child(match ? *subschema : anything(), instance, index, evaluated))
       return false;
   }
@@ -226,17 +247,33 @@ bool validator::check_member(const node& schema, const json::value& instance, st
 }
 
 bool validator::check_conditions(const node& schema, const json::value& instance, marks evaluated) {
-  if (schema.negated && check(*schema.negated, instance, nullptr))
-    return invalid("the value matches the schema under \"not\"");
-  if (schema.negated && failure.is_limit())
-    return false;
+  if (schema.negated) {
+    const auto negated = weigh(*schema.negated, instance, nullptr);
+    if (negated == outcome::valid)
+      return invalid("the value matches the schema under \"not\"");
+    if (failure.is_limit())
+      return false;
+    is_unknown_ |= negated == outcome::unknown;
+  }
   if (!schema.condition)
     return true;
-  auto holds = check_apart(*schema.condition, instance, evaluated);
-  if (!holds && failure.is_limit())
+  const auto condition = weigh(*schema.condition, instance, evaluated);
+  if (condition == outcome::invalid && failure.is_limit())
     return false;
-  const auto* consequence = holds ? schema.then : schema.otherwise;
+  if (condition == outcome::unknown)
+    return check_either_branch(schema, instance, evaluated);
+  const auto* consequence = condition == outcome::valid ? schema.then : schema.otherwise;
   return !consequence || check(*consequence, instance, evaluated);
+}
+
+/// For an `if` whose outcome is unknown.
+bool validator::check_either_branch(const node& schema, const json::value& instance, marks evaluated) {
+  const auto otherwise = weigh(schema.otherwise ? *schema.otherwise : anything(), instance, evaluated);
+  if (failure.is_limit())
+    return false;
+  const auto then = weigh(schema.then ? *schema.then : anything(), instance, evaluated);
+  is_unknown_ |= then != outcome::valid || otherwise != outcome::valid || evaluated != nullptr;
+  return !failure.is_limit() && (then != outcome::invalid || otherwise != outcome::invalid);
 }
 
 bool validator::check_alternatives(const std::vector<const node*>& alternatives, bool only_one,
@@ -245,6 +282,7 @@ bool validator::check_alternatives(const std::vector<const node*>& alternatives,
   type_set offered = 0;
   std::size_t tried = 0;
   std::size_t matched = 0;
+  std::size_t unknown = 0;
   std::size_t best_progress = 0;
   fault closest;
   // A list of documented values is often written as one alternative for each.
@@ -255,7 +293,10 @@ bool validator::check_alternatives(const std::vector<const node*>& alternatives,
     if (!(alternative->possible_types & type) || (text && alternative->excludes(*text)))
       continue;
     auto before = accepted_;
-    if (check_apart(*alternative, instance, evaluated)) {
+    const auto found = weigh(*alternative, instance, evaluated);
+    if (found == outcome::unknown) {
+      ++unknown;
+    } else if (found == outcome::valid) {
       if (++matched > 1 && only_one)
         return invalid("the value matches more than one alternative of \"oneOf\"");
       if (!only_one && !evaluated)
@@ -267,7 +308,8 @@ bool validator::check_alternatives(const std::vector<const node*>& alternatives,
       std::swap(closest, failure);
     }
   }
-  if (matched > 0)
+  is_unknown_ |= unknown > 0 && (only_one || matched == 0 || evaluated != nullptr);
+  if (matched + unknown > 0)
     return true;
   if (tried == 0 && (offered & type))
     return invalid(json::describe(instance) + " matches no alternative");

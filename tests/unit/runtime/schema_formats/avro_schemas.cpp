@@ -62,8 +62,6 @@ CAF_TEST(mistakes name their place) {
   CHECK_CONTAINS(check("{\n\"type\" \"int\"}"), "malformed: invalid JSON at line 2, column 12");
   CHECK_CONTAINS(check(""), "invalid JSON at line 1");
   CHECK_CONTAINS(check(std::string{"\"int\"\0x", 7}), "a zero byte");
-  CHECK_CONTAINS(check(avro_record(R"({"name":"a","type":"int","name":"b"})")),
-                 R"($.fields[0]: the key "name" appears twice)");
   CHECK_CONTAINS(check(avro_record(R"({"name":"a","type":["null","strng"]})")),
                  R"(R.a[1]: unknown type "strng"; did you mean "string"?)");
   CHECK_CONTAINS(check(avro_record(R"({"name":"a","type":"array","items":"int"})")),
@@ -152,4 +150,9 @@ CAF_TEST(long chains and wide records compare without recursion) {
                   "TYPE_MISMATCH T3000" + repeated(".a", 10) + ".(...)" + repeated(".a", 9) + ".leaf");
   auto wide = avro_of(avro_record(numbered(R"({"name":"f@","type":"int"})", 3000)));
   CAF_CHECK_EQUAL(can_read(*wide, *avro_of(avro_record(""))).size(), limits::incompatibilities);
+}
+
+CAF_TEST(the last of a repeated key counts) {
+  CAF_CHECK_EQUAL(text_of(avro_of(avro_record(R"({"name":"a","type":"int","name":"b"})"))),
+                  avro_record(R"({"name":"b","type":"int"})"));
 }

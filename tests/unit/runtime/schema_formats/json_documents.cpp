@@ -132,3 +132,32 @@ CAF_TEST(limits stop cyclic deep and expanding schemas) {
   CAF_CHECK_EQUAL(problems(json_schema_of(long_chain), json_schema_of(R"({"type":"null"})")), "");
   CAF_CHECK_EQUAL(validated(R"({"items":{"$ref":"#"}})", repeated("[", 200) + repeated("]", 200)), "valid");
 }
+
+CAF_TEST(the last of a repeated key counts in a schema but not in a record) {
+  CAF_CHECK_EQUAL(text_of(json_schema_of(R"({"type":"string","type":"object"})")), R"({"type":"object"})");
+  CHECK_CONTAINS(validated("{}", R"({"a":1,"a":2})"), R"(the key "a" appears twice)");
+}
+
+CAF_TEST(a keyword that is not checked is neither true nor false) {
+  for (const std::string unknown :
+       {R"({"format":"uri"})", R"x({"pattern":"(?=a)"})x", R"({"contentEncoding":"base64"})",
+        R"({"$ref":"http://json-schema.org/draft-07/schema#"})"}) {
+    auto outcome = [&](std::string schema_text, std::string_view json = R"("x")") {
+      for (auto at = schema_text.find('@'); at != schema_text.npos; at = schema_text.find('@'))
+        schema_text.replace(at, 1, unknown);
+      return validated(schema_text, json);
+    };
+    for (const auto* schema_text :
+         {R"({"oneOf":[@,{"const":"x"}]})", R"({"oneOf":[@,@]})", R"({"not":@})", R"({"not":{"not":@}})",
+          R"({"not":{"anyOf":[@,false]}})", R"({"not":{"oneOf":[@,true]}})", R"({"if":@,"then":false})",
+          R"({"if":@,"else":false})", R"({"not":{"if":@,"then":false}})"})
+      CAF_CHECK_EQUAL(outcome(schema_text), "valid");
+    for (const auto* schema_text :
+         {R"({"oneOf":[@,true,true]})", R"({"not":{"anyOf":[@,true]}})", R"({"allOf":[@,false]})",
+          R"({"if":@,"then":false,"else":false})", R"({"not":{"if":@}})"})
+      CAF_CHECK_NOT_EQUAL(outcome(schema_text), "valid");
+    CAF_CHECK_EQUAL(outcome(R"({"contains":@,"maxContains":1})", R"(["x","y"])"), "valid");
+    CAF_CHECK_NOT_EQUAL(outcome(R"({"contains":@,"minContains":3})", R"(["x","y"])"), "valid");
+  }
+  CAF_CHECK_NOT_EQUAL(validated(R"({"not":{"format":"uri"}})", "1"), "valid");
+}
