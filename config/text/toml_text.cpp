@@ -4,6 +4,7 @@
 #include "config/text/toml_limits.hpp"
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -109,18 +110,33 @@ bool may_precede_string(std::string_view before) {
   return last == before.npos || std::string_view{"=,[{."}.find(before[last]) != std::string_view::npos;
 }
 
-/// A character that is neither ASCII nor part of a comment or a string, or that follows a backslash in a string of
-/// several lines. toml++ 3.3 runs into code that it calls unreachable when it looks at such a character.
-std::optional<place> stray_character(const std::vector<std::string>& lines, const std::string& source) {
-  std::string_view quote; // that has opened the current string
+/// Writes the first character after the indentation as an escape, unless it is ASCII or malformed.
+void escape_first_character(std::string& line) {
+  const auto at = indentation(line);
+  const auto character = first_character(std::string_view{line}.substr(at));
+  if (!character || character->size_bytes == 1)
+    return;
+  const auto code = character->code_point;
+  const std::string bytes{'\0', static_cast<char>(code >> 16), static_cast<char>(code >> 8), static_cast<char>(code)};
+  line.replace(at, character->size_bytes, "\\U" + strings::hex(bytes));
+}
+
+/// toml++ 3.3 runs into code that it calls unreachable when it looks at a character that is neither ASCII nor part of a
+/// comment or a string, or that follows a backslash in a string of several lines. That is valid only at the start of a
+/// continued line, where this function writes it as an escape. It returns the first other such character.
+std::optional<place> escape_or_find_stray_character(std::vector<std::string>& lines, const std::string& source) {
+  std::string quote; // that has opened the current string
   auto follows_backslash = false;
-  for (unsigned number = 1; const std::string_view line : lines) {
+  for (unsigned number = 1; auto& text : lines) {
+    if (quote.size() > 1 && follows_backslash)
+      escape_first_character(text);
+    const std::string_view line = text;
     for (std::size_t i = 0; i < line.size() && (!quote.empty() || line[i] != '#'); ++i) {
       const auto c = line[i];
       if (static_cast<unsigned char>(c) >= 0x80 && (quote.empty() || (quote.size() > 1 && follows_backslash)))
         return place{source, number, static_cast<unsigned>(i + 1)};
       const auto is_escaped = follows_backslash && i > 0 && line[i - 1] == '\\';
-      if (c != ' ' && c != '\t')
+      if (c != ' ' && c != '\t' && c != '\r')
         follows_backslash = c == '\\' && !is_escaped && quote.starts_with('"');
       if (quote.empty() && (c == '"' || c == '\'') && may_precede_string(line.substr(0, i))) {
         quote = line.substr(i, line.substr(i).starts_with(std::string(3, c)) ? 3 : 1);
@@ -130,7 +146,7 @@ std::optional<place> stray_character(const std::vector<std::string>& lines, cons
       }
     }
     if (quote.size() == 1)
-      quote = {};
+      quote.clear();
     ++number;
   }
   return std::nullopt;
@@ -171,8 +187,8 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
   };
   if (exceeds(check_toml_text(text, source)))
     return out;
-  const auto lines = split_lines(text);
-  if (const auto at = stray_character(lines, source)) {
+  auto lines = split_lines(text);
+  if (const auto at = escape_or_find_stray_character(lines, source)) {
     out.found.push_back(
         {*at, "non-ASCII character outside a string", plain_form(lines[at->line - 1].substr(at->column - 1))});
     return out;
@@ -180,11 +196,11 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
   auto readable = lines;
   unsigned last_line = 0;
   while (true) {
-    auto attempt = join_lines(readable);
     // The line that was left out may have opened a string.
-    if (last_line > 0 && (check_toml_text(attempt, source) || stray_character(readable, source)))
+    if (last_line > 0
+        && (escape_or_find_stray_character(readable, source) || check_toml_text(join_lines(readable), source)))
       break;
-    auto parsed = toml::parse(attempt, source);
+    auto parsed = toml::parse(join_lines(readable), source);
     if (parsed) {
       if (!exceeds(check_toml_tree(parsed.table(), source)))
         out.table = std::move(parsed).table();

@@ -161,7 +161,15 @@ CAF_TEST(characters that are not ASCII belong into strings and comments) {
     CAF_CHECK_EQUAL(only_mistake(text + "\né"),
                     "non-ASCII character outside a string at line 3, column 1 of node.toml");
   }
-  CAF_CHECK(only_mistake("data_directory = \"\"\"\\\n é\"\"\"").starts_with("non-ASCII character"));
+  CAF_CHECK(only_mistake("data_directory = \"\"\"\\ é\"\"\"").starts_with("non-ASCII character"));
+}
+
+CAF_TEST(a continued string may go on with any character) {
+  for (const std::string gap : {"\n", " \r\n\r\n  "}) {
+    const auto options =
+        parse_node_options("data_directory = \"\"\"/a\\" + gap + "Üb\\" + gap + "😀\"\"\"", "node.toml");
+    CAF_CHECK_EQUAL(std::string{options.value().data_directory}, "/aÜb😀");
+  }
 }
 
 CAF_TEST(files as editors and templates write them) {
