@@ -41,6 +41,8 @@ enum class metadata_level : std::int16_t {
   backups_of_every_topic = 16, ///< topics that are neither tiered nor compacted have a backup too
   retiring_actors = 16,        ///< actors have the config retiring
   recorded_restores = 16,      ///< a restore holds its topics in the metadata
+  chosen_files = 16,           ///< a file_source has options.exclude_files, start_at and skip_older_than
+  csv_headers = 16,            ///< a copy reads CSV without options.columns
   latest = 16,
 };
 
