@@ -1,44 +1,17 @@
 """The web shop of the guide to microservices, on free ports."""
 
-import contextlib
 import pathlib
 import re
 import shutil
-import sys
 
 import manual
-import node
 import process
 from console_page import ConsolePage
 from report import Cases, check, check_equal, expect
-from web_client import Web
+from web_shop import Shop
 
 cases = Cases("dashboard")
 STEPS = "[...document.querySelectorAll('li')].map(e => e.textContent)"
-
-
-class Shop(node.Node):
-    def __init__(self):
-        super().__init__(process.workdir("shop"))
-        self.web, self.pages = Web(process.free_port()), Web(process.free_port())
-        ports = {"8080": self.web.port, "8000": self.pages.port}
-        for name in ("microservices.toml", "pricing.py", "shop.html"):
-            text = (manual.ROOT / "examples/use-cases" / name).read_text()
-            (self.folder / name).write_text(re.sub("8080|8000", lambda found: str(ports[found[0]]), text))
-
-    def argv(self):
-        file = self.folder / "microservices.toml"
-        return [self.binary, "node", file, "--data", self.data, "--listen", self.address, "--set", "admin_listener=off"]
-
-    @contextlib.contextmanager
-    def service(self, script, port):
-        server = process.launch([sys.executable, script], self.folder / "service.log")
-        try:
-            Web(port).await_ready()
-            yield
-        finally:
-            server.kill()
-            server.wait()
 
 
 def order(page, count):

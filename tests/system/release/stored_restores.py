@@ -13,6 +13,7 @@ The topics of 0.8.0 borrow their sources' objects. Those of later releases have 
 
 import json
 import pathlib
+import re
 
 import node
 import process
@@ -125,6 +126,28 @@ def await_borrowers(broker, topics):
     process.wait_until(lambda: borrowers() == set(topics), 60, f"{topics} to be the topics that borrow", step_s=0.1)
 
 
+def upgrade_with_first_backups(broker):
+    """Finalizes the upgrade, which begins the backup of an ordinary topic. Returns its other notes."""
+    for topic, configs in (("plain", {}), ("scratch", {"remote.log.copy.disable": "true"})):
+        broker.create_topic(topic, configs=configs)
+        broker.produce(topic, ["x" * 1000] * 100, "--compression", "none")
+
+    def status():
+        return broker.command("tier", "status", code=None)[0]
+
+    check_equal(sorted(status()["without_backup"]), ["plain", "scratch"], "the topics without a backup")
+    *others, backups = broker.command("cluster", "upgrade")[0]["notes"]
+    check(re.search(r"upload about (9\d|10\d)(\.\d+)? (kB|KiB) of 1 topic", backups), f"the first upload: {backups}")
+    process.wait_until(
+        lambda: any(one["topic"] == "plain" and one["remote_bytes"] > 100_000 for one in status()["topics"]),
+        30,
+        "the first backup",
+        step_s=0.1,
+    )
+    check_equal(status()["without_backup"], ["scratch"], "the topics without a backup after the upgrade")
+    return others
+
+
 def check_restored(release):
     folder = released.unpack(FIXTURE, release)
     expected = json.loads((folder / "expected.json").read_text())
@@ -134,8 +157,7 @@ def check_restored(release):
         broker.await_settled()
         check_records(broker, expected, "before finalizing")
         await_borrowers(broker, borrowers)
-        notes = broker.command("cluster", "upgrade")[0].get("notes", [])
-        check_equal(len(notes), len(borrowers), "the notes on restored topics")
+        check_equal(len(upgrade_with_first_backups(broker)), len(borrowers), "the notes on restored topics")
         check_records(broker, expected, "after finalizing")
         await_borrowers(broker, foreign)
         if foreign:
@@ -155,7 +177,7 @@ def check_restored(release):
         if foreign:
             broker.run("tier", "copy", "--yes")
             await_borrowers(broker, [])
-        needed = {broker.command("topic", "describe", topic)[0]["id"] for topic in expected}
+        needed = {broker.command("topic", "describe", topic)[0]["id"] for topic in [*expected, "plain"]}
         check_equal(broker.stop(), 0, "exit code")
         for path in list((folder / "store").glob("*/*/*/*.data")):
             if path.parents[1].name not in needed:

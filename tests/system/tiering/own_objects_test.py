@@ -21,6 +21,7 @@ partitions = 2
 remote.storage.enable = true
 [[topic]]
 name = "jobs"
+remote.log.copy.disable = true
 [[actor]]
 name = "counter"
 type = "count_orders"

@@ -25,7 +25,7 @@ cases = report.Cases("restore")
 
 def start_counter(brokers, partitions):
     brokers.add_topic("orders", TIERED, partitions)
-    brokers.add_topic("order-counts", partitions=partitions)
+    brokers.add_topic("order-counts", {"remote.log.copy.disable": "true"}, partitions)
     (brokers.folder / "actor.toml").write_text(ACTOR)
     brokers.members[0].run("apply", brokers.folder / "actor.toml")
 

@@ -220,14 +220,16 @@ def tiering_is_enabled_on_old_data_disabled_and_enabled(brokers):
         brokers.refused("topic", "alter", topic, "-o", "remote.storage.enable=false"), "remote.log.delete.on.disable"
     )
     start, topic_id = brokers.offset(topic, EARLIEST_LOCAL), brokers.topic_id(topic)
+    tiered_objects = set(brokers.objects_of(topic_id, ".data"))
     alter(
         brokers,
         topic,
         {"remote.storage.enable": "false", "remote.log.delete.on.disable": "true", "remote.log.copy.disable": "false"},
     )
     process.wait_until(
-        lambda: not brokers.objects_of(topic_id, ".data"), 30, "the removal of the data objects", step_s=0.2
+        lambda: tiered_objects.isdisjoint(brokers.objects_of(topic_id)), 30, "the removal of the objects", step_s=0.2
     )
+    process.wait_until(lambda: brokers.objects_of(topic_id, ".data"), 30, "a backup of the rest", step_s=0.2)
     check_records(brokers.consume_with_kcat(topic), range(start, 2 * RECORDS))
 
     alter(brokers, topic, TIERED)

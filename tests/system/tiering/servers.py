@@ -17,6 +17,7 @@ import tiered
 from report import Cases, Skip, check, check_contains, check_equal
 from scenarios import SCENARIOS
 from tiered import ALL, RECORDS, check_records
+from web_shop import Shop
 
 SERVERS = {**object_stores.SERVERS, "minio": functools.partial(object_stores.Minio, tls=True)}
 JAVA_TOOL = node.ROOT / "tests/system/clients/outside/java_tool.py"
@@ -122,6 +123,60 @@ def a_restore_copies_through_an_outage_and_a_kill(shared, server):
         check_records(brokers.consume_with_kcat("copy"), numbers)
 
 
+def the_web_shop_comes_back_whole_with_its_unchanged_file(_, server):
+    options = {**server.node_options("shop"), "remote_upload_interval_ms": 300}
+    env = {f"TROUPE_{name.upper()}": str(value) for name, value in options.items()}
+    topics = ("new-orders", "unpriced-orders", "priced-orders", "progress", "refused-orders")
+
+    def order(name, item):
+        return shop.web.ok(f"/actors/orders/{name}", json.dumps({"item": item, "count": 2}), {"Idempotency-Key": name})
+
+    def await_status(name, status):
+        process.wait_until(
+            lambda: shop.web.get(f"/actors/orders/{name}").json["status"] == status, 90, status, step_s=0.1
+        )
+
+    def contents():
+        records = {topic: shop.consume(topic, "--json", "--isolation", "read_committed").rows for topic in topics}
+        return records, {name: shop.web.get(f"/actors/orders/{name}").json for name in ("first", "coffee", "waiting")}
+
+    def is_uploaded():
+        return not any(one["pending_bytes"] for one in shop.command("tier", "status")[0]["topics"])
+
+    with Shop(env) as shop:
+        shop.run("apply", shop.file, deadline_s=90)
+        with shop.service(shop.folder / "pricing.py", shop.pages.port):
+            order("first", "tea")
+            order("coffee", "coffee")
+            await_status("first", "shipped")
+            shop.run("actor", "wait", deadline_s=90)
+        order("waiting", "cake")
+        shop.run("actor", "wait", "orders", deadline_s=90)
+        expected = contents()
+        check(all(expected[0].values()), f"a topic has no records: {expected[0]}")
+        process.wait_until(is_uploaded, 30, "the uploads", step_s=0.1)
+        snapshots = set(server.objects.list("shop/"))
+        process.wait_until(
+            lambda: sum(key.endswith(".snapshot") for key in set(server.objects.list("shop/")) - snapshots) > 1,
+            30,
+            "the heads, which take less time than two snapshots",
+            step_s=0.1,
+        )
+        shop.kill()
+        shutil.rmtree(shop.data)
+        shop.start()
+        restored = shop.run("restore", "--config", shop.file, "--yes", env=env, deadline_s=180)
+        check_contains(restored.out, "The restore is complete")
+        check_contains(shop.run("plan", shop.file, env=env).text, "No changes")
+        shop.run("actor", "wait", "orders", deadline_s=90)
+        check_equal(contents(), expected, "the records and the orders")
+        with shop.service(shop.folder / "pricing.py", shop.pages.port):
+            await_status("waiting", "shipped")
+        steps = [(one["key"], json.loads(one["value"])["status"]) for one in contents()[0]["progress"]]
+        check_equal([step for name, step in steps if name == "waiting"], ["placed", "priced", "shipped"], "its steps")
+        check_equal(len(steps), 7, "the steps of all orders")
+
+
 def kafkas_tools_show_the_tiered_offsets(brokers, _):
     if not (shutil.which("java") and shutil.which("mvn")):
         raise Skip("needs Java and Maven")
@@ -168,6 +223,7 @@ def run_with(name, is_sample, only):
     cases.case(a_restore_copies_through_an_outage_and_a_kill)
     if name == "minio":
         cases.case(a_profile_supplies_the_server_and_a_role_for_encrypted_writes)
+        cases.case(the_web_shop_comes_back_whole_with_its_unchanged_file)
     if name == "minio" and not is_sample:
         cases.case(kafkas_tools_show_the_tiered_offsets)
     with contextlib.ExitStack() as stack:
