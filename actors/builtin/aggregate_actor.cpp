@@ -45,7 +45,8 @@ public:
   new_key key_of(const message& input) {
     const auto releaser = current_->releaser();
     auto& record = fields_of(input);
-    if ((!input.has_value() && needs_value()) || !record.meets(options_->where))
+    const auto lacks_value = !input.has_value() || is_blank_line(input);
+    if ((lacks_value && needs_value()) || !record.meets(options_->where))
       return {std::string{detail::excluded_key}};
     options_->figures.check(record);
     if (!options_->time.empty())

@@ -29,6 +29,8 @@ public:
       dropped_.push_back(field.steps);
     rewrites_value_ = options_->lines.is_used() || !options_->nulls.spellings.empty() || !options_->numbers.empty()
                       || !kept_.empty() || !dropped_.empty();
+    reads_fields_ = !options_->numbers.empty() || !kept_.empty() || !dropped_.empty()
+                    || std::ranges::any_of(options_->key, is_inside_value);
   }
 
   void operator()(const message& input, context& in) {
@@ -55,6 +57,7 @@ public:
     if (input.has_value() && rewrites_value_) {
       output.value = chosen_fields(record);
       erase_header(output, schema::value_schema_id_header);
+      erase_header(output, csv_header_name);
     }
     for (const auto& topic : in.outputs())
       in.send(topic, output);
@@ -66,12 +69,15 @@ private:
   /// False for a line that is no record, such as the header of a table.
   bool parse(record_fields& record) {
     if (options_->lines.is_used()) {
-      const auto is_record = options_->lines.parse(record.input().value(), parsed_);
+      const auto header = record.input().header(csv_header_name).value_or("");
+      const auto is_record = options_->lines.parse(record.input().value(), parsed_, header);
       if (!is_record)
         throw decode_error{"a line", record.input().value(), is_record.error().detail};
       if (!*is_record)
         return false;
       record.swap_value(parsed_);
+    } else if (reads_fields_ && is_blank_line(record.input())) {
+      return false;
     }
     for (const auto& field : options_->numbers)
       if (auto& found = record.get(field); !found.is(json::kind::null)) {
@@ -96,6 +102,7 @@ private:
   std::vector<std::string_view> kept_;
   std::vector<std::string_view> dropped_;
   bool rewrites_value_ = false;
+  bool reads_fields_ = false; ///< of the value, apart from `where`
   // These only keep their memory from one record to the next.
   std::optional<record_fields> record_;
   json::value parsed_;

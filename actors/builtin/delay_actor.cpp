@@ -93,7 +93,7 @@ private:
         throw decode_error{"the header " + options.time_header, *text, time_ms.error().detail};
       return *time_ms;
     }
-    if (options.time.empty() || !input.has_value())
+    if (options.time.empty() || !input.has_value() || is_blank_line(input))
       return written_ms;
     record_fields fields{input};
     const auto& found = fields.get(options.time.front());

@@ -13,6 +13,28 @@ namespace {
 /// By the log's name and not by its path, which has many spellings; a position also has a checksum.
 auto& log_positions(context& in) { return in.store<std::string, std::string>("files"); }
 
+/// The key "path" has the options.path whose existing files have been skipped. That must happen only once, even if no
+/// file has a position, or a restart would skip the files that have appeared meanwhile.
+auto& skipped_paths(context& in) { return in.store<std::string, std::string>("skipped"); }
+
+void read_file_choice(option_reader& read, file_source_options& into) {
+  read.since(metadata_level::chosen_files, {"exclude_files", "start_at", "skip_older_than"});
+  into.exclude_files = read.list("exclude_files");
+  if (!into.exclude_files.empty() && !has_wildcard(into.path.string()))
+    read.reject("exclude_files", "needs a wildcard in options.path");
+  for (const auto& pattern : into.exclude_files)
+    if (pattern.empty() || pattern.ends_with('/') || pattern.starts_with("./") || pattern.starts_with("../"))
+      read.reject("exclude_files", R"(takes patterns for the end of a file's path, such as "*.gz" or "archive/**")");
+  const auto start = strings::lower(read.text("start_at", "beginning"));
+  into.starts_at_end = start == "end";
+  if (!into.starts_at_end && start != "beginning")
+    read.reject("start_at", R"(must be "beginning" or "end")");
+  if (const auto age = read.duration("skip_older_than", {}); read.has("skip_older_than"))
+    into.skip_older_than = age;
+  if (into.starts_at_end && into.skip_older_than)
+    read.reject("skip_older_than", "cannot be combined with start_at = \"end\", which skips files of any age");
+}
+
 std::string summarize_file_problems(std::vector<std::string> problems) {
   constexpr std::size_t shown_max = 3;
   if (const auto count = problems.size(); count > shown_max) {
@@ -41,6 +63,7 @@ file_source_options::file_source_options(option_reader& read)
     key.reset();
   if (const std::shared_ptr<const RE2> pattern = read.pattern("multiline"))
     starts_record = [pattern](std::string_view line) { return schema_client::contains_match(line, *pattern); };
+  read_file_choice(read, *this);
 }
 
 file_source_options file_source_options::of(const metadata::actor_configs& written) {
@@ -48,6 +71,14 @@ file_source_options file_source_options::of(const metadata::actor_configs& writt
   file_source_options options{read};
   read.require_valid();
   return options;
+}
+
+std::optional<std::int64_t> file_source::skip_before_ns(context& in) const {
+  if ((!options_.starts_at_end && !options_.skip_older_than) || skipped_paths(in).get("path") == options_.path.string())
+    return std::nullopt;
+  if (options_.starts_at_end)
+    return std::numeric_limits<std::int64_t>::max(); // the clock of a file server may be ahead
+  return std::chrono::nanoseconds{std::chrono::milliseconds{in.now()} - *options_.skip_older_than}.count();
 }
 
 void file_source::start(context& in) {
@@ -59,8 +90,14 @@ void file_source::start(context& in) {
     top = top.parent_path();
   std::map<std::string, std::string> positions;
   log_positions(in).for_each([&](const std::string& name, const std::string& text) { positions[name] = text; });
-  follow_options options{options_.starts_record, [in](const std::string& text) { in.warn(text); },
-                         [in]() mutable { in.renew(); }, allowed_, options_.line_timeout.count()};
+  follow_options options{.starts_record = options_.starts_record,
+                         .warn = [in](const std::string& text) { in.warn(text); },
+                         .on_progress = [in]() mutable { in.renew(); },
+                         .allowed = allowed_,
+                         .line_timeout_ms = options_.line_timeout.count(),
+                         .exclusions = options_.exclude_files,
+                         .skip_before_ns = skip_before_ns(in)};
+  is_skipping_ = options.skip_before_ns.has_value();
   const auto pattern = top == path ? path.filename() : top.filename() / path.lexically_relative(top);
   follower_ =
       std::make_shared<log_follower>(log_listing{{allowed_, top}, pattern.string(), std::move(options)}, positions);
@@ -69,12 +106,20 @@ void file_source::start(context& in) {
 
 void file_source::poll(context& in) {
   const auto made = follower_->read(in.now());
-  for (const auto& [name, values] : made.records) {
+  for (const auto& [name, records] : made.records) {
     const auto key = options_.key.value_or(name);
-    for (const auto& value : values)
+    outgoing_message line{.key = key.empty() ? std::nullopt : std::optional<std::string_view>{key}};
+    if (!records.csv_header.empty())
+      line.headers.push_back({csv_header_name, records.csv_header});
+    for (const auto& value : records.values) {
+      line.value = value;
       for (const auto& topic : in.outputs())
-        send_line(in, topic,
-                  {.key = key.empty() ? std::nullopt : std::optional<std::string_view>{key}, .value = value});
+        send_line(in, topic, line);
+    }
+  }
+  if (is_skipping_ && follower_->has_listed()) {
+    skipped_paths(in).put("path", options_.path.string());
+    is_skipping_ = false;
   }
   for (const auto& [name, position] : made.positions)
     if (position)

@@ -21,6 +21,9 @@ struct file_source_options {
   std::optional<std::string> key;
   record_start starts_record;
   std::chrono::milliseconds line_timeout{};
+  std::vector<std::string> exclude_files;
+  bool starts_at_end = false;
+  std::optional<std::chrono::milliseconds> skip_older_than;
 };
 
 class file_source {
@@ -31,11 +34,13 @@ public:
   void start(context& in);
 
 private:
+  std::optional<std::int64_t> skip_before_ns(context& in) const;
   void poll(context& in);
 
   std::vector<std::string> allowed_;
   file_source_options options_;
   std::shared_ptr<log_follower> follower_;
+  bool is_skipping_ = false; ///< until the positions at the ends of the existing files are stored
 };
 
 } // namespace troupe::builtin

@@ -21,7 +21,7 @@ std::vector<std::string> file_tail::read() {
     position_ = position.value_or("");
   std::vector<std::string> lines;
   for (auto& [name, records] : made.records)
-    std::move(records.begin(), records.end(), std::back_inserter(lines));
+    std::ranges::move(records.values, std::back_inserter(lines));
   return lines;
 }
 

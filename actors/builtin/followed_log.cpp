@@ -12,7 +12,7 @@ namespace troupe::builtin {
 namespace {
 
 /// Two files are compared by this many of their first bytes.
-constexpr std::int64_t log_sample_bytes = 64 * 1024;
+constexpr std::int64_t log_sample_bytes = format_sample_bytes;
 /// A copy may be older than the last write to its original by this much.
 constexpr std::int64_t copy_age_max_ns = 60'000'000'000;
 /// A record of several lines is complete after this time without a write.
@@ -68,6 +68,7 @@ void followed_log::require_same_relatives() {
 void followed_log::move_to(log_file& file, const std::string& name) {
   listing_.claim(name);
   file.name = name;
+  file.linked_path = listing_.linked_path_of(log_name_, name);
   const auto& stamp = listing_.files().at(name);
   file.next.inode = stamp.inode;
   if (is_neighbour(file))
@@ -86,9 +87,13 @@ void followed_log::find_by_inode() {
     file.name.clear();
     if (listing_.names_of(file.next.inode).empty())
       listing_.add_directories_beside(name_);
+    if (listing_.names_of(file.next.inode).empty())
+      listing_.add_former_directories(log_name_, file.linked_path);
     for (const auto& name : listing_.names_of(file.next.inode)) {
       const auto& stamp = listing_.files().at(name);
-      if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == log_name_ && !file.is_latest))
+      // A rotated file does not get the log's name back, but a link may lead to an earlier file again.
+      const auto is_reused_inode = name == log_name_ && !file.is_latest && file.linked_path != listing_.path_of(name);
+      if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || is_reused_inode)
         continue;
       if (has_compressed_name(name) && stamp != file.seen) {
         if (name != name_ && has_plain_original(listing_, name)
@@ -233,13 +238,15 @@ void followed_log::examine(const std::string& name, bool belongs) {
   const auto file = listing_.open(name);
   const auto sample = log_sample(file);
   const auto head = file.mark(first_written_byte(file) + std::ssize(sample));
-  auto format = is_utf16(sample) ? "UTF-16" : compressor_of(sample);
+  auto format = unreadable_format_of(sample);
   if (!file.is_unpacked() && compressor_of(file.read(0, 3)) == "gzip") // it was still empty when it was opened
     throw outdated_listing{};
   if (format.empty() && !sample.empty() && has_compressed_name(name) && !file.is_unpacked())
     format = "unknown";
   if (!format.empty()) {
-    const auto problem = describe_unreadable(file, format);
+    auto problem = describe_unreadable(file, format);
+    if (has_wildcard(listing_.pattern()) && listing_.matches().contains(name))
+      problem += ", or list the file in options.exclude_files";
     if (name == name_)
       throw std::runtime_error{problem};
     listing_.report(problem);
@@ -247,7 +254,7 @@ void followed_log::examine(const std::string& name, bool belongs) {
     listing_.claim(name);
     undecided_[name] = listing_.files().at(name);
   } else if (belongs) {
-    new_files_.push_back({{file.mark(0), head, false, name == name_}, name});
+    new_files_.push_back({{file.mark(0), head, false, name == name_, listing_.linked_path_of(log_name_, name)}, name});
   }
 }
 
@@ -283,12 +290,37 @@ void followed_log::find_new_files(bool skips_rotated) {
   }
 }
 
+void followed_log::skip_new_files_before(std::int64_t time_ns) {
+  for (auto& file : new_files_) {
+    if (file.is_drained || file.next.modified_ns >= time_ns)
+      continue;
+    if (has_compressed_name(file.name)) { // finding its end would mean decompressing it
+      file.seen = listing_.files().at(file.name);
+      file.is_drained = true;
+    } else {
+      const auto content = listing_.open(file.name);
+      file.next = content.mark(end_of_last_line(content));
+    }
+  }
+}
+
 void followed_log::confirm_new_files() {
   if (!new_files_.empty())
     require_same_relatives();
 }
 
+/// After a rollback, the log's name leads to an earlier file, which then follows all others.
+void followed_log::return_to_known_file() {
+  const auto current = std::ranges::find(files_, name_, &log_file::name);
+  if (current == files_.end() || current->is_latest || current->linked_path.empty())
+    return;
+  for (auto& file : files_)
+    file.is_latest = false;
+  std::rotate(current, current + 1, files_.end());
+}
+
 void followed_log::accept_new_files() {
+  return_to_known_file();
   changed_listings_ = 0;
   predates_gzip_ = false;
   if (std::exchange(is_first_listing_, false))
@@ -334,12 +366,12 @@ bool followed_log::check(bool includes_rotated) {
 file_end followed_log::end_of(const log_file& file, std::int64_t now_ms) const {
   const auto& options = listing_.options();
   const auto quiet_ms = now_ms - file.changed_at_ms;
-  if (file.lacks_line_end && options.line_timeout_ms > 0)
+  if ((file.lacks_line_end || file.awaits_rest) && options.line_timeout_ms > 0)
     return quiet_ms >= options.line_timeout_ms ? file_end::complete : file_end::growing;
   return !options.starts_record || quiet_ms >= record_quiet_ms ? file_end::quiet : file_end::growing;
 }
 
-std::vector<std::string> followed_log::read_file(log_file& file, bool is_complete, std::int64_t now_ms) {
+log_records followed_log::read_file(log_file& file, bool is_complete, std::int64_t now_ms) {
   const auto is_opened = !file.handle;
   const auto& content = is_opened ? file.handle.emplace(listing_.open(file.name)) : *file.handle;
   const auto status = content.status();
@@ -347,8 +379,9 @@ std::vector<std::string> followed_log::read_file(log_file& file, bool is_complet
   if (stamp != file.seen)
     file.changed_at_ms = now_ms;
   file.round_end = file.round_end.value_or(content.is_unpacked() ? INT64_MAX : stamp.size);
-  file.lacks_line_end =
-      !content.is_unpacked() && stamp.size > file.next.offset && content.read(stamp.size - 1, 1) != "\n";
+  file.lacks_line_end = !content.is_unpacked() && stamp.size > file.next.offset
+                        && content.read(stamp.size - 1, 1) != "\n"
+                        && first_written_byte(content, file.next.offset) < stamp.size;
   const auto end =
       is_complete || content.is_unpacked() || status.st_nlink == 0 ? file_end::complete : end_of(file, now_ms);
   const auto head = file.next.offset == 0 || file.head.offset == 0 ? first_line_end(content) : file.head;
@@ -361,7 +394,10 @@ std::vector<std::string> followed_log::read_file(log_file& file, bool is_complet
     throw outdated_listing{};
   }
   file.seen = stamp;
-  file.is_drained = records.values.empty() && end != file_end::growing;
+  // A record that has just been found unfinished must be read again when its line_timeout is over.
+  const auto may_time_out = records.awaits_rest && listing_.options().line_timeout_ms > 0;
+  file.awaits_rest = records.awaits_rest;
+  file.is_drained = records.values.empty() && end != file_end::growing && !may_time_out;
   if (!records.values.empty() || file.next.offset > 0)
     file.head = head;
   if (!records.values.empty()) {
@@ -374,16 +410,16 @@ std::vector<std::string> followed_log::read_file(log_file& file, bool is_complet
     if (!file.name.empty())
       file.handle.reset();
   }
-  return std::move(records.values);
+  return records;
 }
 
-std::vector<std::string> followed_log::read(std::int64_t now_ms) {
+log_records followed_log::read(std::int64_t now_ms) {
   for (auto file = files_.begin(); file != files_.end(); ++file) {
     if (file->is_drained)
       continue;
     // A writer may append to a renamed file until it has written to the new one.
     const auto is_complete = !file->is_latest && file + 1 != files_.end() && file[1].next.offset == 0;
-    if (auto records = read_file(*file, is_complete, now_ms); !records.empty())
+    if (auto records = read_file(*file, is_complete, now_ms); !records.values.empty())
       return records;
     if (file->is_drained && !file->name.empty() && files_.end() - file > 2)
       file->handle.reset();
@@ -405,9 +441,15 @@ bool followed_log::has_finished_round() const {
 void followed_log::add_problems(std::vector<std::string>& problems, std::int64_t now_ms) const {
   for (const auto& file : files_) {
     const auto& name = file.name.empty() ? name_ : file.name;
+    const auto is_stalled = file.is_drained && now_ms - file.changed_at_ms >= unfinished_line_quiet_ms;
     if (file.is_damaged)
       problems.push_back(describe_damage(listing_.path_of(name)));
-    else if (file.lacks_line_end && file.is_drained && now_ms - file.changed_at_ms >= unfinished_line_quiet_ms)
+    else if (is_stalled && file.awaits_rest)
+      problems.push_back(
+          "the last lines of " + listing_.path_of(name)
+          + " have not been sent, because a quoted cell or a container's line does not end; complete it, "
+            "or set options.line_timeout");
+    else if (is_stalled && file.lacks_line_end)
       problems.push_back("the last line of " + listing_.path_of(name)
                          + " has not been sent, because it has no line end; add one, or set options.line_timeout");
   }

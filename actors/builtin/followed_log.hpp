@@ -18,13 +18,15 @@ public:
   void find_copies(std::int64_t now_ms);
   /// With `skips_rotated`, rotated files that the pattern does not match are read from their end.
   void find_new_files(bool skips_rotated);
+  /// The new files that were last written before this time are read from their end.
+  void skip_new_files_before(std::int64_t time_ns);
   void confirm_new_files();
   void accept_new_files();
 
   /// Looks for changes, and returns whether read() has work.
   bool check(bool includes_rotated);
   /// The next records of the oldest file that has any.
-  std::vector<std::string> read(std::int64_t now_ms);
+  log_records read(std::int64_t now_ms);
   void close_files();
 
   /// A round ends when all that the files had at the last check() has been read.
@@ -47,6 +49,7 @@ private:
     std::string copy_name{};                 ///< of a deleted file, which is faster to finish than a compressed copy
     std::optional<std::int64_t> round_end{}; ///< its size at the first read of the round
     bool lacks_line_end = false;
+    bool awaits_rest = false; ///< as in log_records, at the last read
     bool is_damaged = false;
   };
 
@@ -58,11 +61,12 @@ private:
   bool is_rotated(const std::string& name) const;
   bool was_rotated_unseen(const std::string& dated) const;
   void report_skipped_rotations();
+  void return_to_known_file();
   bool is_copy(std::string_view sample, bool is_compressed) const;
   void examine(const std::string& name, bool belongs);
   void skip(const std::string& name);
   file_end end_of(const log_file& file, std::int64_t now_ms) const;
-  std::vector<std::string> read_file(log_file& file, bool is_complete, std::int64_t now_ms);
+  log_records read_file(log_file& file, bool is_complete, std::int64_t now_ms);
 
   log_listing& listing_;
   std::string log_name_;

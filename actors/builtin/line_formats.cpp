@@ -1,5 +1,7 @@
 #include "actors/builtin/line_formats.hpp"
 
+#include "actors/builtin/container_line.hpp"
+#include "actors/builtin/logged_text.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 
@@ -153,29 +155,6 @@ result<void> add_access_tail(std::string_view rest, const std::vector<std::strin
   return {};
 }
 
-/// Removes one cell, but not the separator after it. An empty cell without quotes is null.
-result<void> take_cell(std::string_view& rest, char separator, json::value& cell) {
-  const auto plain = rest.substr(0, rest.find(separator));
-  if (const auto text = strings::trim(plain, " "); !text.starts_with('"')) {
-    cell.type = text.empty() ? json::kind::null : json::kind::string;
-    cell.text = text.empty() ? "null" : text;
-    rest.remove_prefix(plain.size());
-    return {};
-  }
-  for (take_until(rest, '"');; rest.remove_prefix(1), cell.text += '"') {
-    if (rest.find('"') == rest.npos)
-      return bad_line("a quote is not closed; for cells with line breaks, set options.multiline of the file_source");
-    cell.text += take_until(rest, '"');
-    if (!rest.starts_with('"'))
-      break;
-  }
-  while (separator != ' ' && rest.starts_with(' '))
-    rest.remove_prefix(1);
-  if (!rest.empty() && !rest.starts_with(separator))
-    return bad_line("text follows a closing quote; check options.separator");
-  return {};
-}
-
 /// A container's runtime splits a long line, and only its last part has the line end.
 void add_container_output(std::string_view output, json::value& object) {
   if (!output.ends_with('\n'))
@@ -236,9 +215,13 @@ result<void> read_syslog_line(std::string_view line, line_settings& /*settings*/
   static const RE2 rfc_5424{
       R"(^1 (?:-|(?P<time>\S+)) (?:-|(?P<host>\S+)) (?:-|(?P<program>\S+)) (?:-|(?P<pid>\S+)) )"
       R"re((?:-|(?P<id>\S+)) (?:-|(?P<data>(?:\[(?:[^"\]]|"(?:[^"\\]|\\.)*")*\])+))(?: \x{FEFF}?|$))re"};
-  static const RE2 rfc_3164{
-      R"(^ *(?P<time>[A-Za-z]{3} +\d\d? \d\d:\d\d:[\d.]+|\d{4}-\d\d-\d\d[Tt]\S+) +(?:(?P<host>\S*[^\s:])(?: +|$))?)"
-      R"((?:(?P<program>[^:\[]+)\[(?P<pid>\d+)\]:? ?|(?P<program>[^\s:]+):(?: |$))?)"};
+  // A program is one word, or capitalized words before [PID]: such as "Google Chrome Helper[7]:". Neither it nor a host
+  // has the signs of JSON or of pairs, so the start of a message without a program stays in the message.
+  static const RE2 rfc_3164{R"(^ *(?P<time>[A-Za-z]{3} +\d\d? \d\d:\d\d:[\d.]+|\d{4}-\d\d-\d\d[Tt]\S+) +)"
+                            R"((?:(?P<host>[^\s{}"=]*[^\s{}"=:])(?: +|$))?)"
+                            R"((?:(?:-- )?(?P<program>[^\s:\[{}"'=,<>]+)\[(?P<pid>\d+)\](?:: ?| |$))"
+                            R"(|(?P<program>\p{Lu}[\pL\d._-]*(?: [\p{Lu}\d(][\pL\d._()-]*)+)\[(?P<pid>\d+)\]: ?)"
+                            R"(|(?P<program>[^\s:{}"'=,<>]+):(?: |$))?)"};
   static const auto facilities =
       strings::split("kern user mail daemon auth syslog lpr news uucp cron authpriv ftp ntp audit alert "
                      "clock local0 local1 local2 local3 local4 local5 local6 local7",
@@ -274,44 +257,24 @@ result<void> read_logfmt_line(std::string_view line, line_settings& /*settings*/
     else if (!written.starts_with('"'))
       add_member(object, name, *token, token->empty() ? json::kind::null : json::kind::string);
     else if (auto& member = add_member(object, name, *token); token->find('\\') != token->npos)
-      if (auto unescaped = json::parse(written.substr(0, token->size() + 2), json::input::record))
-        member.text = std::move(unescaped->text);
+      member.text = unescape_logged_string(*token).value_or(member.text);
   }
   return has_pair ? result<void>{} : bad_line("logfmt has pairs such as level=info");
 }
 
 result<void> read_csv_line(std::string_view line, line_settings& settings, json::value& object) {
-  const auto& columns = settings.columns;
-  std::size_t count = 0;
-  for (;; line.remove_prefix(1)) {
-    json::value surplus;
-    auto& cell = object.items.size() < columns.size() ? add_member(object, columns[count], {}) : surplus;
-    if (auto taken = take_cell(line, settings.separator, cell); !taken)
-      return taken;
-    count += &cell == &surplus && cell.is(json::kind::null) ? 0 : 1; // spreadsheets append empty cells
-    if (line.empty())
-      break;
-  }
-  auto all_cells = [&](auto holds) { return std::ranges::all_of(object.items, holds); };
-  const auto is_empty = all_cells([](const auto& cell) { return cell.is(json::kind::null); });
-  if (count != columns.size())
-    return bad_line("it has " + std::to_string(count) + " cells, but options.columns has "
-                    + std::to_string(columns.size()) + "; check options.separator");
-  auto names = [](const json::value& cell, const std::string& column) {
-    return strings::equal_ignoring_case(cell.text, column);
-  };
-  if (is_empty || std::ranges::equal(object.items, columns, names))
-    object.items.clear();
-  else if (std::ranges::all_of(columns, [&](const auto& column) {
-             return !all_cells([&](const auto& cell) { return !names(cell, column); });
-           }))
-    return bad_line("this header has another order than options.columns");
-  return {};
+  return settings.table.read(line, object);
 }
 
 result<void> read_json_line(std::string_view line, line_settings& settings, json::value& object) {
   settings.reader.read(line, object);
-  return object.is(json::kind::object) ? result<void>{} : bad_line("it is not a JSON object");
+  if (object.is(json::kind::object))
+    return {};
+  auto repaired = json::parse(repair_logged_json(line), json::input::schemaless_record);
+  if (!repaired || !repaired->is(json::kind::object))
+    return bad_line("it is not a JSON object" + (repaired ? "" : ": " + repaired.error().detail));
+  object = std::move(*repaired);
+  return {};
 }
 
 result<void> read_docker_line(std::string_view line, line_settings& settings, json::value& object) {
@@ -333,17 +296,13 @@ result<void> read_docker_line(std::string_view line, line_settings& settings, js
 result<void> read_cri_line(std::string_view line, line_settings& /*settings*/, json::value& object) {
   std::string output;
   while (!line.empty()) {
-    auto rest = take_until(line, '\n');
-    const auto time = take_until(rest, ' ');
-    const auto stream = take_until(rest, ' ');
-    auto tags = take_until(rest, ' ');
-    const auto tag = take_until(tags, ':');
-    if ((stream != "stdout" && stream != "stderr") || (tag != "F" && tag != "P"))
+    const auto part = parse_cri_line(take_until(line, '\n'));
+    if (!part)
       return bad_line("a line of CRI has TIME, stdout or stderr, F or P, and the text");
-    output.append(rest).append(tag == "F" ? "\n" : "");
+    output.append(part->text).append(part->is_partial ? "" : "\n");
     if (object.items.empty()) {
-      add_member(object, "stream", stream);
-      add_member(object, "time", time);
+      add_member(object, "stream", part->stream);
+      add_member(object, "time", part->time);
     }
   }
   add_container_output(output, object);

@@ -2,6 +2,7 @@
 // The detail of an error says what is wrong with the line.
 #pragma once
 
+#include "actors/builtin/csv_reader.hpp"
 #include "actors/builtin/json_reader.hpp"
 
 #include <array>
@@ -17,7 +18,7 @@ inline constexpr std::array<std::string_view, 11> access_fields{
 
 struct line_settings {
   std::vector<std::string> columns{}; ///< of a table, or after the standard fields of an access log
-  char separator = ',';
+  csv_reader table{};
   std::unique_ptr<RE2> pattern{};
   json_reader reader{};
   std::bitset<access_fields.size()> skipped_access_fields{};
@@ -33,7 +34,7 @@ result<void> read_logfmt_line(std::string_view line, line_settings& settings, js
 /// RFC 4180. Leaves the object empty for a header or an empty row.
 result<void> read_csv_line(std::string_view line, line_settings& settings, json::value& object);
 result<void> read_json_line(std::string_view line, line_settings& settings, json::value& object);
-/// These two also take several lines, as `multiline` joins them.
+/// These two also take several lines, as file_source joins them.
 result<void> read_docker_line(std::string_view line, line_settings& settings, json::value& object);
 result<void> read_cri_line(std::string_view line, line_settings& settings, json::value& object);
 

@@ -23,6 +23,14 @@ constexpr std::array<named_format, 7> named_formats{{{"access", read_access_line
                                                      {"docker", read_docker_line},
                                                      {"cri", read_cri_line}}};
 
+/// Unlike "{id} is unknown", or a dictionary that Python has printed.
+bool starts_like_json_object(std::string_view text) {
+  if (!text.starts_with('{'))
+    return false;
+  const auto inside = strings::trim(text.substr(1));
+  return inside.starts_with('"') || inside == "}";
+}
+
 } // namespace
 
 line_parser::line_parser(option_reader& read) {
@@ -35,8 +43,10 @@ line_parser::line_parser(option_reader& read) {
                   "takes " + strings::join(named_formats, ", ", &named_format::name) + ", but not '" + name + "'");
   auto uses = [this](layer format) { return std::ranges::count(layers_, format) > 0; };
   const auto& columns = settings_.columns = read.list("columns", true);
-  if (uses(read_csv_line) && columns.empty())
+  if (uses(read_csv_line) && columns.empty() && (layers_.front() != read_csv_line || read.has("columns")))
     read.reject("format", "csv needs options.columns, a list with the name of each column");
+  if (uses(read_csv_line) && columns.empty())
+    read.since(metadata_level::csv_headers, {"format"});
   if (read.has("columns") && !uses(read_csv_line) && !uses(read_access_line))
     read.reject("columns", "needs the format csv or access");
   if (std::set(columns.begin(), columns.end()).size() < columns.size())
@@ -44,7 +54,7 @@ line_parser::line_parser(option_reader& read) {
   const auto separator = read.text("separator", ",");
   if (read.has("separator") && (!uses(read_csv_line) || separator.size() != 1 || separator == "\""))
     read.reject("separator", R"(needs the format csv, and one character such as ";" or "\t")");
-  settings_.separator = separator[0];
+  settings_.table = {columns, read.has("separator") ? std::optional{separator[0]} : std::nullopt};
   if (settings_.pattern = read.ordered_pattern("parse"); settings_.pattern) {
     layers_.push_back(read_pattern_line);
     if (settings_.pattern->NamedCapturingGroups().empty())
@@ -59,7 +69,8 @@ void line_parser::check_field(option_reader& read, const std::string& option, co
     return;
   if (settings_.pattern && !settings_.pattern->NamedCapturingGroups().contains(field.steps))
     read.reject(option, "names '" + field.name + "', which is not a group of options.parse");
-  if (layers_.front() == read_csv_line && std::ranges::count(settings_.columns, field.steps) == 0)
+  if (layers_.front() == read_csv_line && !settings_.columns.empty()
+      && std::ranges::count(settings_.columns, field.steps) == 0)
     read.reject(option, "names '" + field.name + "', which is not in options.columns");
 }
 
@@ -69,7 +80,8 @@ void line_parser::require_only(const std::vector<field_path>& fields) {
         fields, [index](const auto& field) { return field.steps.starts_with(access_fields[index]); });
 }
 
-result<bool> line_parser::parse(std::string_view line, json::value& object) {
+result<bool> line_parser::parse(std::string_view line, json::value& object, std::string_view csv_header) {
+  settings_.table.set_header(layers_.front() == read_csv_line ? csv_header : "");
   // A pattern or CSV would accept such a line as Windows-1252.
   if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF")
       || (layers_.front() != read_pattern_line && line.starts_with('\0')))
@@ -81,13 +93,15 @@ result<bool> line_parser::parse(std::string_view line, json::value& object) {
   for (std::size_t index = 1; index < layers_.size() && is_record.value_or(false); ++index)
     is_record = read_message(layers_[index], object);
   const auto is_container = layers_.back() == read_docker_line || layers_.back() == read_cri_line;
-  if (is_container && is_record.value_or(false) && object.find_string("message")->starts_with('{'))
-    (void)read_message(read_json_line, object); // programs mix JSON with plain text, which stays the message
+  // Programs mix JSON with plain text, which stays the message.
+  if (is_container && is_record.value_or(false) && starts_like_json_object(*object.find_string("message")))
+    return read_message(read_json_line, object);
   return is_record;
 }
 
 result<bool> line_parser::read_layer(layer format, std::string_view text, json::value& object) {
-  if (format != read_pattern_line && text.find_first_not_of(" \t") == text.npos)
+  const auto is_blank = text.find_first_not_of(" \t") == text.npos;
+  if (is_blank && (format != read_pattern_line || !schema_client::contains_match(text, *settings_.pattern)))
     return false;
   // The other lines of such a file would pass as more fields of its first one.
   if ((format == read_access_line || format == read_logfmt_line || format == read_csv_line

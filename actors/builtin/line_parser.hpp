@@ -20,9 +20,10 @@ public:
   void check_field(option_reader& read, const std::string& option, const field_path& field) const;
   /// Lets a format leave out the other fields.
   void require_only(const std::vector<field_path>& fields);
-  /// False for a line that is no record: a blank one in a named format, or the header of a table.
+  /// False for a line that is no record: a blank one, unless `parse` matches it, or the header of a table.
+  /// `csv_header` is that of the line's file, if it has one.
   /// Error: invalid_record, with the cause as its detail.
-  result<bool> parse(std::string_view line, json::value& object);
+  result<bool> parse(std::string_view line, json::value& object, std::string_view csv_header = {});
 
 private:
   result<bool> read_layer(layer format, std::string_view text, json::value& object);

@@ -83,8 +83,12 @@ void log_follower::find_new_files() {
   for (const auto& [size, name] : names) {
     if (listing_.is_unclaimed(listing_.file_of(name)))
       logs_.emplace(name, entry{{listing_, name, {{}, is_first_start_ ? 0 : since_ns_}}});
-    if (logs_.contains(name))
-      attempt(logs_.at(name), [&](followed_log& log) { log.find_new_files(is_first_start_); });
+    if (!logs_.contains(name))
+      continue;
+    auto& one = logs_.at(name);
+    attempt(one, [&](followed_log& log) { log.find_new_files(is_first_start_); });
+    if (const auto time_ns = listing_.options().skip_before_ns; time_ns && !has_listed_ && one.stored.empty())
+      attempt(one, [&](followed_log& log) { log.skip_new_files_before(*time_ns); });
   }
 }
 
@@ -117,6 +121,7 @@ void log_follower::list(std::int64_t now_ms, progress& made) try {
     }
   }
   is_first_start_ = false;
+  has_listed_ = true;
   check(true);
   start_round(now_ms);
 } catch (const outdated_listing&) {
@@ -153,16 +158,16 @@ void log_follower::take_turn(std::int64_t now_ms, progress& made) {
   for (; open_logs_.size() > open_logs_max; open_logs_.pop_back())
     logs_.at(open_logs_.back()).log.close_files();
   auto& one = logs_.at(name);
-  std::vector<std::string> records;
+  log_records records;
   try {
     attempt(one, [&](followed_log& log) { records = log.read(now_ms); });
   } catch (const outdated_listing&) {
     is_outdated_ = true;
   }
   store(name, one, made);
-  for (const auto& record : records)
-    made.size_bytes += record.size() + 1;
-  one.is_queued = !records.empty();
+  for (const auto& record : records.values)
+    made.size_bytes += record.size() + 1 + records.csv_header.size();
+  one.is_queued = !records.values.empty();
   if (one.is_queued) {
     queue_.insert(one.log.is_unpacking() && queue_.size() >= open_logs_max ? queue_.begin() : queue_.end(), name);
     made.records.emplace_back(name, std::move(records));

@@ -12,10 +12,10 @@ namespace troupe::builtin {
 class log_follower {
 public:
   struct progress {
-    std::vector<std::pair<std::string, std::vector<std::string>>> records{}; ///< with the name of their log
-    std::map<std::string, std::optional<std::string>> positions{};           ///< that have changed; nothing: erase it
-    std::size_t size_bytes = 0;                                              ///< of the records and their line ends
-    std::int64_t wait_ms = 0;                                                ///< until the next call
+    std::vector<std::pair<std::string, log_records>> records{};    ///< with the name of their log
+    std::map<std::string, std::optional<std::string>> positions{}; ///< that have changed; nothing: erase it
+    std::size_t size_bytes = 0;                                    ///< of the records and their line ends
+    std::int64_t wait_ms = 0;                                      ///< until the next call
   };
 
   /// `positions` are those that read() has returned, by log. Without any, the files rotated earlier are skipped.
@@ -27,6 +27,8 @@ public:
   progress read(std::int64_t now_ms);
   /// read() has returned every record that the readable files had at this time. 0 at first.
   std::int64_t reached_ms() const { return reached_ms_; }
+  /// Whether read() has returned the positions of a first complete listing.
+  bool has_listed() const { return has_listed_; }
   /// The last gap, and what currently keeps lines from being sent.
   std::vector<std::string> problems(std::int64_t now_ms) const;
 
@@ -55,6 +57,7 @@ private:
   std::int64_t since_ns_ = 0;        ///< for the position of a new log
   int failed_resumes_ = 0;
   bool is_first_start_ = true;
+  bool has_listed_ = false;
   bool is_outdated_ = true;
   std::int64_t listed_at_ms_ = 0;
   std::int64_t list_after_ms_ = 0;

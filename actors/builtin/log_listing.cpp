@@ -32,11 +32,19 @@ file_stamp file_stamp::of(const struct stat& status) {
           status.st_mode};
 }
 
+void log_listing::follow_base() try {
+  if (base_.is_current())
+    return;
+  const auto former = std::exchange(base_, base_.reopened());
+  former_base_ = read_symlink(former.directory().descriptor_path());
+} catch (const std::runtime_error& cause) {
+  report("the directory " + base_.written_directory().string() + " can no longer be followed: " + cause.what());
+}
+
 void log_listing::refresh() {
-  if (base_.directory().status().st_nlink == 0)
-    throw std::runtime_error{"the directory " + path_of("") + " was deleted"};
   look_again();
   previous_problems_ = std::exchange(problems_, {});
+  follow_base();
   directories_.clear();
   files_.clear();
   names_.clear();
@@ -86,7 +94,7 @@ void log_listing::match_directory(const std::string& path, const std::string& na
   const auto& listed = add_required_directory(name);
   auto path_to = [&](const std::string& child) { return path + child.substr(name.size()); };
   for (auto file = files_.lower_bound(name); file != files_.end() && file->first.starts_with(name); ++file)
-    if (directory_of(file->first) == name && matches_pattern(pattern_, path_to(file->first)))
+    if (directory_of(file->first) == name && includes(path_to(file->first)))
       matches_.emplace(file->first, path_to(file->first));
   for (const auto& link : listed.links)
     unfollowed_links_.insert(path_to(link));
@@ -99,7 +107,7 @@ void log_listing::follow_link(const std::string& path) {
   std::error_code ignored;
   std::filesystem::path target = path_of(file_of(path));
   const auto leads_to_directory = is_directory(target, ignored);
-  if (!matches_pattern(pattern_, leads_to_directory ? path + '/' : path))
+  if (leads_to_directory ? !matches_pattern(pattern_, path + '/') : !includes(path))
     return;
   try {
     target = final_link_target(target);
@@ -122,6 +130,17 @@ file_location log_listing::locate(const std::filesystem::path& file) const {
   return {options_.allowed.empty() ? std::vector{base_.directory().path()} : options_.allowed, file};
 }
 
+bool log_listing::includes(const std::string& log) const {
+  return matches_pattern(pattern_, log) && std::ranges::none_of(options_.exclusions, [&](const std::string& pattern) {
+           return matches_exclusion(pattern, (base_.written_directory() / log).lexically_normal().string());
+         });
+}
+
+std::string log_listing::linked_path_of(const std::string& log, const std::string& file) const {
+  const auto is_linked = (base_.written_directory() / log).lexically_normal() != path_of(file_of(log));
+  return is_linked ? path_of(file) : "";
+}
+
 std::string log_listing::file_of(const std::string& log) const {
   for (const auto& start : {log, directory_of(log)})
     if (const auto target = targets_.find(start); target != targets_.end())
@@ -139,8 +158,24 @@ void log_listing::add_directories_beside(const std::string& log) {
       add_directory(child);
 }
 
+void log_listing::add_former_directories(const std::string& log, const std::string& linked_path) {
+  for (const auto& file : {std::filesystem::path{linked_path}, former_base_ / log}) {
+    try {
+      if (!file.is_absolute())
+        continue;
+      const auto found = std::filesystem::path{locate(file).directory().path()} / "*";
+      add_directory(directory_of(found.lexically_relative(base_.directory().path()).string()));
+    } catch (const std::runtime_error&) {
+      continue; // the directory is gone or no longer allowed, so the file counts as deleted
+    }
+  }
+}
+
 bool log_listing::is_current() const {
-  return std::ranges::all_of(directories_, [&](const auto& one) { return stamp_now(one.first) == one.second.stamp; });
+  // While the path names no directory that may be read, each check looks for one.
+  return base_.is_current() && std::ranges::all_of(directories_, [&](const auto& one) {
+           return stamp_now(one.first) == one.second.stamp;
+         });
 }
 
 const std::set<std::string>& log_listing::later_names_in(const std::string& name) {

@@ -17,6 +17,9 @@ struct follow_options {
   std::function<void()> on_progress = [] {}; ///< called during long work
   std::vector<std::string> allowed{};        ///< the directories into which links may lead; empty: that of the pattern
   std::int64_t line_timeout_ms = 0;          ///< completes a last line without a line end; 0: never
+  std::vector<std::string> exclusions{};     ///< as for matches_exclusion()
+  /// Of the logs without a position at the first listing, the files that were last written earlier start at their end.
+  std::optional<std::int64_t> skip_before_ns{};
 };
 
 /// All zero for a missing file.
@@ -40,10 +43,13 @@ public:
   log_listing(file_location base, std::string pattern, follow_options options)
       : base_(std::move(base)), pattern_(std::move(pattern)), options_(std::move(options)) {}
 
-  /// Lists the files again, without claims.
+  /// Lists the files again, without claims, in the directory that the path of `base` names now.
   void refresh();
   /// Also lists the directories beside the log, to which it may be rotated.
   void add_directories_beside(const std::string& log);
+  /// Also lists the directories in which the log's file may be if its path has since come to name another directory.
+  /// `linked_path` is an earlier result of linked_path_of().
+  void add_former_directories(const std::string& log, const std::string& linked_path);
   /// By the directories' times, which are too coarse to show every change.
   bool is_current() const;
   /// Whether a file that starts with the log's stem has come, gone or been replaced since it was listed. It reads a
@@ -54,6 +60,10 @@ public:
   const std::map<std::string, file_stamp>& files() const { return files_; }
   /// The files that the pattern matches, each with the name of its log.
   const std::map<std::string, std::string>& matches() const { return matches_; }
+  /// Whether the pattern matches the log's name, and no exclusion does.
+  bool includes(const std::string& log) const;
+  /// The absolute path of a file of the log, if a symbolic link leads to the log. Otherwise empty.
+  std::string linked_path_of(const std::string& log, const std::string& file) const;
   /// The file that a log's name leads to, whether or not it exists.
   std::string file_of(const std::string& log) const;
   std::vector<std::string> names_of(std::uint64_t inode) const;
@@ -85,6 +95,7 @@ private:
     std::error_code error{};
   };
 
+  void follow_base();
   const directory& add_directory(const std::string& name);
   /// The log's directory and the listed ones beside it.
   std::vector<std::string> directories_of(const std::string& log) const;
@@ -97,6 +108,7 @@ private:
   file_location locate(const std::filesystem::path& file) const;
 
   file_location base_;
+  std::filesystem::path former_base_; ///< where the previous base_ was when it was replaced
   std::string pattern_;
   follow_options options_;
   std::map<std::string, directory> directories_;

@@ -39,6 +39,22 @@ bool matches_pattern(std::string_view pattern, std::string_view path) {
                         : !is_last && matches_pattern(pattern.substr(wanted.size() + 1), below);
 }
 
+bool matches_exclusion(std::string_view pattern, std::string_view path) {
+  auto matches_end = [pattern](std::string_view whole) {
+    if (pattern.starts_with('/'))
+      return matches_pattern(pattern.substr(1), whole.substr(1));
+    for (auto slash = whole.find('/'); slash != whole.npos; slash = whole.find('/', slash + 1))
+      if (matches_pattern(pattern, whole.substr(slash + 1)))
+        return true;
+    return false;
+  };
+  const auto name_start = directory_of(path).size();
+  for (auto size = path.size(); size > name_start; --size)
+    if (const auto log = path.substr(0, size); (log == path || is_rotated_name(log, path)) && matches_end(log))
+      return true;
+  return false;
+}
+
 std::string directory_of(std::string_view path) { return std::string{path.substr(0, path.rfind('/') + 1)}; }
 
 std::string_view file_name_of(std::string_view path) { return path.substr(path.rfind('/') + 1); }

@@ -9,6 +9,9 @@ namespace troupe::builtin {
 bool has_wildcard(std::string_view path);
 /// As in a shell, with `**` for any number of directories. A `path` that ends in '/' matches if a file below it can.
 bool matches_pattern(std::string_view pattern, std::string_view path);
+/// Whether the pattern matches the end of the absolute path, or of the path that the file had before a rotation. A
+/// pattern that starts with '/' must match all of it.
+bool matches_exclusion(std::string_view pattern, std::string_view path);
 
 /// With its final '/'; empty at the top.
 std::string directory_of(std::string_view path);

@@ -1,5 +1,7 @@
 #include "actors/builtin/log_position.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 #include <sstream>
 
@@ -14,10 +16,20 @@ std::string log_position::to_string() const {
   std::size_t index = 0;
   for (std::size_t i = 0; i < files.size(); ++i)
     index = files[i].next.offset > 0 ? i : index;
-  write(files.empty() ? file_position{{.modified_ns = since_ns}} : files[index]) << ' ' << since_ns << ' ' << index;
-  for (std::size_t i = 0; i < files.size(); ++i)
-    if (i != index && text << '\n')
-      write(files[i]);
+  auto write_path = [&](const file_position& file) {
+    if (!file.linked_path.empty())
+      text << ' ' << strings::hex(file.linked_path);
+  };
+  const auto first = files.empty() ? file_position{{.modified_ns = since_ns}} : files[index];
+  write(first) << ' ' << since_ns << ' ' << index;
+  write_path(first);
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (i == index)
+      continue;
+    text << '\n';
+    write(files[i]);
+    write_path(files[i]);
+  }
   return text.str();
 }
 
@@ -32,12 +44,15 @@ log_position log_position::parse(const std::string& text) {
     words >> skipped >> skipped >> skipped >> skipped >> file.head.offset >> file.head.checksum >> file.is_drained
         >> file.is_latest;
     if (!first) {
-      first = file;
       position.since_ns = file.next.modified_ns;
       position.predates_gzip = !(words >> position.since_ns >> index) && file.next.offset == 0;
-    } else if (file.next.inode != 0) {
-      position.files.push_back(file);
     }
+    if (std::string digits; words >> digits)
+      file.linked_path = strings::from_hex(digits).value_or("");
+    if (!first)
+      first = file;
+    else if (file.next.inode != 0)
+      position.files.push_back(file);
   }
   if (first && first->next.inode != 0)
     position.files.insert(position.files.begin() + static_cast<std::ptrdiff_t>(std::min(index, position.files.size())),

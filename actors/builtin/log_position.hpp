@@ -1,7 +1,8 @@
 // How far the files of one log have been read, and its stored form.
 //
-//     position = file ' ' since_ns ' ' index { LF file }
+//     position = file ' ' since_ns ' ' index [ ' ' path ] { LF file [ ' ' path ] }
 //     file     = file_mark ' ' head offset ' ' head checksum ' ' is_drained ' ' is_latest
+//     path     = hexadecimal digits
 //
 // The first line is the last file that has been begun, and `index` is its place among the others. Releases up to 0.5.0
 // write only the file_mark of each line and ignore what follows it, so each release reads the other's positions.
@@ -16,6 +17,8 @@ struct file_position {
   file_mark head{};        ///< near the start, to recognize a file that has not been read or a copy that ends early
   bool is_drained = false; ///< it had no further record at the last read
   bool is_latest = false;  ///< it has the log's name, or has had it and has no successor yet
+  std::string
+      linked_path{}; ///< absolute and without links, if a link leads to the log; to find it after that has moved
 
   bool is_in(const user_file& file) const { return file.matches(head) && file.matches(next); }
 };

@@ -36,7 +36,7 @@ bool is_rotation_of(const std::string& log, const std::string& other) {
 }
 
 log_match match_stored_log(const log_listing& listing, const std::string& stored, const log_position& position) {
-  const auto still_matches = matches_pattern(listing.pattern(), stored);
+  const auto still_matches = listing.includes(stored);
   for (auto file = position.files.rbegin(); file != position.files.rend(); ++file)
     for (const auto& name : listing.names_of(file->next.inode)) {
       if (still_matches && directory_of(name) == directory_of(listing.file_of(stored)))
@@ -63,7 +63,7 @@ std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
   for (const auto& [stored, text] : positions) {
     const auto position = log_position::parse(text);
     auto match = match_stored_log(listing, stored, position);
-    if (positions.contains(match.log) && matches_pattern(listing.pattern(), stored))
+    if (positions.contains(match.log) && listing.includes(stored))
       match.log = stored; // both logs go on, and find their files by inode
     if (const std::pair rank{match.evidence, position.since_ns}; !match.log.empty() && rank > best[match.log]) {
       best[match.log] = rank;

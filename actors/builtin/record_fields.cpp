@@ -2,6 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/schema/framing.hpp"
 #include "runtime/schema_client/field_identity.hpp"
 #include "runtime/worker/asks/replies.hpp"
 
@@ -26,7 +27,7 @@ void replace_null_spellings(json::value& node, const std::vector<std::string>& s
 
 void record_fields::reset(const message& input) {
   input_ = input;
-  is_key_decoded_ = is_value_decoded_ = false;
+  is_key_decoded_ = is_value_decoded_ = has_parsed_value_ = false;
 }
 
 void record_fields::release() {
@@ -47,6 +48,7 @@ void record_fields::swap_value(json::value& value) {
   std::swap(value_, value);
   replace_null_spellings(value_, nulls_.spellings);
   is_value_decoded_ = true;
+  has_parsed_value_ = true;
 }
 
 json::value& record_fields::document_with(const field_path& field) {
@@ -117,6 +119,9 @@ std::string record_fields::key_from(const std::vector<field_path>& fields) {
 }
 
 bool record_fields::meets(const std::vector<field_condition>& conditions) {
+  auto reads_inside_value = [](const auto& one) { return std::ranges::any_of(one.fields(), is_inside_value); };
+  if (!has_parsed_value_ && is_blank_line(input_) && std::ranges::any_of(conditions, reads_inside_value))
+    return false;
   auto documents = [this](const field_path& field) -> const json::value& {
     return schema_client::header_name_of(field) ? document_with_header(field) : document_with(field);
   };
@@ -126,6 +131,12 @@ bool record_fields::meets(const std::vector<field_condition>& conditions) {
 void record_fields::reject(const field_path& field, const std::string& why) const {
   throw decode_error{"a record with the field '" + printable(field.name) + "'",
                      field.is_on_key ? input_.key() : input_.value(), why};
+}
+
+bool is_blank_line(const message& input) {
+  // With its schema in a header, a binary record may consist of the same bytes.
+  return input.has_value() && input.value().find_first_not_of(" \t\r\n") == std::string_view::npos
+         && !input.header(schema::value_schema_id_header);
 }
 
 bool is_ask(const message& input, const context& in) {

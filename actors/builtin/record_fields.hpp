@@ -48,6 +48,7 @@ public:
   std::string identity(const field_path& field);
   /// The identity of one field, or a JSON array of several.
   std::string key_from(const std::vector<field_path>& fields);
+  /// False for a blank line if a condition names a field inside the value.
   bool meets(const std::vector<field_condition>& conditions);
 
   [[noreturn]] void reject(const field_path& field, const std::string& why) const;
@@ -64,10 +65,13 @@ private:
   json::value missing_ = schema_client::json_node(json::kind::null, "null");
   bool is_key_decoded_ = false;
   bool is_value_decoded_ = false;
+  bool has_parsed_value_ = false; ///< from swap_value()
 };
 
 /// Whether a tombstone lacks the field.
 inline bool is_inside_value(const field_path& field) { return !field.is_on_key && !field.steps.empty(); }
+/// Whether the value is a blank line, which is skipped wherever a field of it is needed.
+bool is_blank_line(const message& input);
 /// Whether a caller has sent the record as an ask to this actor.
 bool is_ask(const message& input, const context& in);
 /// Whether no registry is configured at all, so that waiting for one would not help.

@@ -258,6 +258,9 @@ result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t
   auto local_s = *day * seconds_per_day + parts.tm_hour * 3'600 + parts.tm_min * 60 + parts.tm_sec;
   auto offset_s =
       parts.tm_gmtoff != written_time::missing ? std::optional<std::int64_t>{parts.tm_gmtoff} : std::nullopt;
+  if (strings::equal_ignoring_case(time.zone, "AM") || strings::equal_ignoring_case(time.zone, "PM"))
+    return fail(errc::invalid_argument,
+                " has a 12-hour clock; set options.time_format with %I and %p, such as \"%Y-%m-%d %I:%M:%S %p\"");
   if (!offset_s && !time.zone.empty() && !strings::equal_ignoring_case(time.zone, input_zone_.name())) {
     offset_s = fixed_offset_s(time.zone);
     // An abbreviation alone is ambiguous: CST is used in Chicago, Havana and Shanghai.

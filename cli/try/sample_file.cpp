@@ -40,15 +40,15 @@ void read_sample(const std::string& path, const builtin::record_start& starts_re
   auto file = open_sample(path);
   if (compressor_of(file.read(0, signature_bytes)) == "gzip")
     file.unpack([] {});
-  const auto start = file.read(0, signature_bytes);
-  if (const auto format = is_utf16(start) ? "UTF-16" : compressor_of(start); !format.empty())
+  const auto start = file.read(builtin::first_written_byte(file), builtin::format_sample_bytes);
+  if (const auto format = builtin::unreadable_format_of(start); !format.empty())
     throw std::runtime_error{builtin::describe_unreadable(file, format)};
   std::int64_t line = 1;
   builtin::log_records records;
   do {
     records = read_records(file, records.end_offset, starts_record, builtin::file_end::complete);
     for (const auto& text : records.values) {
-      if (!visit(text, file.path() + ':' + std::to_string(line)))
+      if (!visit(text, file.path() + ':' + std::to_string(line), records.csv_header))
         return;
       line += 1 + std::ranges::count(text, '\n');
     }

@@ -127,7 +127,7 @@ void read_sample_records(const try_arguments& arguments, const std::string& path
   const auto key = source.key.value_or(path == "-" ? "stdin" : std::filesystem::path{path}.filename().string());
   std::int64_t count = 0;
   std::set<std::string> warned;
-  read_sample(path, source.starts_record, [&](const std::string& text, const std::string& place) {
+  read_sample(path, source.starts_record, [&](const auto& text, const auto& place, const auto& csv_header) {
     if (arguments.format.is_filler(text))
       return true;
     if (++count > arguments.limit) {
@@ -137,6 +137,8 @@ void read_sample_records(const try_arguments& arguments, const std::string& path
     into.push_back(parse_sample_record(arguments.format, text, place, warned, to));
     if (is_log && !key.empty())
       into.back().record.key = bytes::copy_of(key);
+    if (is_log && !csv_header.empty())
+      into.back().record.headers.push_back({std::string{builtin::csv_header_name}, bytes::copy_of(csv_header)});
     return true;
   });
 }

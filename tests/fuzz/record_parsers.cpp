@@ -1,5 +1,5 @@
-// A time format, a line break and a record. Every line format gives valid JSON or an error, and the fast JSON reader
-// agrees with the general one.
+// A time format or CSV header, a line break and a record. Every line format gives valid JSON or an error, and the fast
+// JSON reader agrees with the general one.
 #include "actors/builtin/line_parser.hpp"
 #include "actors/builtin/time_parser.hpp"
 #include <troupe/check.hpp>
@@ -14,6 +14,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto* format : {"access", "syslog", "logfmt", "csv", "json", "docker", "cri", R"(["cri","logfmt"])"}) {
     option_reader read{options{{"format", format}, {"columns", R"(["a","b"])"}}};
     if (line_parser{read}.parse(record, object).value_or(false))
+      CHECK(json::parse(to_text(object), json::input::record).has_value());
+  }
+  for (const auto& chosen : {options{{"format", "csv"}}, options{{"format", "csv"}, {"columns", R"(["a","b"])"}}}) {
+    option_reader read{chosen};
+    if (line_parser{read}.parse(record, object, first).value_or(false))
       CHECK(json::parse(to_text(object), json::input::record).has_value());
   }
   for (json_reader reader; const auto text : {first, record}) {

@@ -115,7 +115,7 @@ public:
       throw std::invalid_argument{"the script has state, so its definition needs options.keeps_state = true"};
   }
   new_key key_of(const message& input) {
-    if (!input.has_value() && std::ranges::any_of(key_, is_inside_value))
+    if ((!input.has_value() || is_blank_line(input)) && std::ranges::any_of(key_, is_inside_value))
       return {std::string{detail::excluded_key}};
     const auto releaser = fields_.releaser();
     fields_.reset(input);

@@ -17,8 +17,11 @@ struct log_folder {
   std::string base; ///< the directory of the pattern
   record_start starts_record;
   std::int64_t line_timeout_ms = 0;
+  std::vector<std::string> exclusions;
+  std::optional<std::int64_t> skip_before_ns;
   std::map<std::string, std::string> positions;
   std::map<std::string, std::string> records; ///< by log, each followed by '|'
+  std::string csv_header;                     ///< of the last records
   std::string warnings;
   std::function<void()> on_progress = [] {};
   std::optional<log_follower> follower; ///< reset() is a restart
@@ -62,12 +65,16 @@ struct log_folder {
                                     [this](const auto& text) { warnings += text + '\n'; },
                                     [this] { on_progress(); },
                                     {root},
-                                    line_timeout_ms}},
+                                    line_timeout_ms,
+                                    exclusions,
+                                    skip_before_ns}},
                        positions);
     const auto made = follower->read(now_ms);
-    for (const auto& [name, values] : made.records)
-      for (const auto& value : values)
+    for (const auto& [name, found] : made.records) {
+      for (const auto& value : found.values)
         records[name] += value + '|';
+      csv_header = found.csv_header;
+    }
     for (const auto& [name, position] : made.positions)
       if (position)
         positions[name] = *position;

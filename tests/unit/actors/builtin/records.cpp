@@ -67,7 +67,7 @@ CAF_TEST(a wrong option is reported with its line) {
            {"copy", "exlude = 'a'", "did you mean 'exclude'?"},
            {"copy", "exclude = ['(', ')']", "not a valid regular expression"},
            {"copy", "format = 'nginx'", "takes access, syslog"},
-           {"copy", "format = 'csv'", "needs options.columns"},
+           {"copy", "format = ['cri', 'csv']", "needs options.columns"},
            {"copy", "where = 'a=1 or c=1'\nformat = 'csv'\ncolumns = ['a', 'b']", "not in options.columns"},
            {"aggregate", "median = 'a'", "did you mean 'p50'?"},
            {"aggregate", "p100 = 'a'", "is unknown"},
@@ -186,7 +186,7 @@ CAF_TEST(named formats become JSON) {
            {csv + "\nseparator = ';'\nnumbers = 'b'\nnulls = 'NA'", "1,5 ; \"NA\" ;;", R"("a":"1,5","b":null)"},
            {"'docker'", R"({"log":"{\"n\":1.0,\"time\":2}\n","stream":"s","time":"t"})",
             R"("stream":"s","n":1.0,"time":2)"},
-           {"'cri'", "t stdout P {\"n\"", R"("stream":"stdout","time":"t","partial":true,"message":"{\"n\"")"},
+           {"'cri'", "t stdout P {n}", R"("stream":"stdout","time":"t","partial":true,"message":"{n}")"},
            {"'cri'", "t stdout P {\"n\"\nu stdout F :1}", R"("stream":"stdout","time":"t","n":1)"},
            {"['cri', 'logfmt']\nparse = '(?P<n>\\d)'", "t stderr F message=a1",
             R"("stream":"stderr","time":"t","n":"1")"}}) {

@@ -158,3 +158,8 @@ CAF_TEST(a format that ignored zone names still reads them and reports it) {
   CAF_CHECK_EQUAL(parser.parse("2026-01-31 12:00:00 CET", 0).value_or(0), utc_ms("2026-01-31T12:00:00"));
   CAF_CHECK(problem.starts_with("a time has the unknown zone CET, and was read as UTC"));
 }
+
+CAF_TEST(a 12 hour clock is not taken for a zone) {
+  CAF_CHECK(parsed("2026-01-31 1:00:59 PM").find("set options.time_format with %I and %p") != std::string::npos);
+  CAF_CHECK_EQUAL(parsed("2026-01-31 1:00:59 PM", "%Y-%m-%d %I:%M:%S %p"), "2026-01-31 13:00:59");
+}
