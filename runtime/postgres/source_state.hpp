@@ -1,4 +1,4 @@
-// What a source commits with its records. Each entry of its store is JSON, so that `troupe actor state` shows it.
+// What a source commits with its records. Each entry of its store is JSON, so that `troupe actor get` shows it.
 #pragma once
 
 #include "runtime/postgres/copied_ranges.hpp"

@@ -87,6 +87,7 @@ ROOMS = {
         "runtime/metadata",
         "runtime/net:address",
         "runtime/object_store",
+        "runtime/postgres:address",
     ],
     "actors/supervision": ["actors/scheduler", "runtime/base"],
     "actors/interface": [
@@ -440,6 +441,7 @@ ROOMS = {
         "runtime/worker:public",
     ],
     "actors/builtin": [
+        "runtime/postgres",
         "runtime/object_store",
         "runtime/record:compression",
         "runtime/record:builder",
