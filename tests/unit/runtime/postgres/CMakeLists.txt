@@ -1,0 +1,1 @@
+troupe_test(postgres ROOMS runtime/postgres)
