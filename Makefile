@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores postgres tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -162,6 +162,10 @@ object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with m
 	@$(install) test
 	@$(call programs,object-store-client)
 	@PYTHONPATH=tests/support python3 -B tests/system/object_store/servers.py $(CASES)
+
+postgres: build ## test the PostgreSQL actors against a newer server than Debian's (with micromamba)
+	@$(install) test
+	@PYTHONPATH=tests/support python3 -B tests/system/postgres/source_newer.py $(CASES)
 
 ecosystem: build ## test MirrorMaker 2, Kafka Connect, Debezium, Kafka Streams and Spring Kafka; compare Avro with its Java library
 	@$(install) ecosystem

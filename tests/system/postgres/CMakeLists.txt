@@ -1,0 +1,3 @@
+troupe_system_tests(postgres)
+troupe_default_timeouts(postgres/source_crashes)
+troupe_slow(postgres/source_crashes)
