@@ -13,6 +13,7 @@ import process
 PROGRAM = pathlib.Path(node.BINARY).parent / "examples/count_orders"
 TIERED = {"remote.storage.enable": "true", "retention.ms": "-1"}
 COMPACTED = {"cleanup.policy": "compact"}
+WITHOUT_BACKUP = {"remote.log.copy.disable": "true"}
 DATA_BYTE = 70  # of a data object, within its first batch
 
 

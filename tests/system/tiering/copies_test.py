@@ -10,10 +10,11 @@ import process
 import report
 import transaction_wire
 import wire
-from backups import COMPACTED, DATA_BYTE, TIERED, StoreCluster, copy_of, flip_byte, new_store
+from backups import COMPACTED, DATA_BYTE, TIERED, WITHOUT_BACKUP, StoreCluster, copy_of, flip_byte, new_store
 from commands import BINARY, troupe
 from report import check, check_contains, check_equal
 
+TURN_ON = ("-o", "remote.storage.enable=true", "-o", "remote.log.copy.disable=false")
 cases = report.Cases("copies of a cluster")
 EVICTED = TIERED | {"local.retention.ms": "1"}
 NOT_ENOUGH_REPLICAS = 19
@@ -168,9 +169,9 @@ def status_names_a_topic_that_an_unfinished_restore_of_another_history_holds():
 @cases.case
 def attach_names_a_history_whose_records_were_all_deleted():
     with StoreCluster(new_store()) as brokers:
-        brokers.add_topic("emptied")
+        brokers.add_topic("emptied", WITHOUT_BACKUP)
         older = copy_disk(brokers)
-        brokers.run("topic", "alter", "emptied", "-o", "remote.storage.enable=true")
+        brokers.run("topic", "alter", "emptied", *TURN_ON)
         write(brokers, range(10), "emptied")
         brokers.run("topic", "delete-records", "emptied", "--before", "end")
         verify = ("tier", "verify", "--from", brokers.url, "--topic", "emptied", "--json")
@@ -184,10 +185,10 @@ def attach_names_a_history_whose_records_were_all_deleted():
 def verify_names_what_an_older_copy_does_not_serve():
     with StoreCluster(new_store()) as brokers:
         write(brokers, range(10), brokers.add_topic("grown", TIERED))
-        brokers.produce_numbers(brokers.add_topic("plain"), range(10))
+        brokers.produce_numbers(brokers.add_topic("plain", WITHOUT_BACKUP), range(10))
         older = copy_disk(brokers)
         brokers.run("topic", "alter", "grown", "-p", 2)
-        brokers.run("topic", "alter", "plain", "-o", "remote.storage.enable=true")
+        brokers.run("topic", "alter", "plain", *TURN_ON)
         brokers.produce_numbers("grown", range(5), "-p", 1)
         write(brokers, range(10, 20), "plain")
         brokers.run("topic", "alter", "plain", "-p", 2)
@@ -392,7 +393,7 @@ def an_older_clone_changes_nothing():
 def a_deleted_topic_comes_back():
     with StoreCluster(new_store(), remote_deletion_delay_ms='"1h"') as brokers:
         write(brokers, range(10), brokers.add_topic("events", EVICTED), brokers.add_topic("prices", COMPACTED))
-        brokers.add_topic("plain")
+        brokers.add_topic("plain", WITHOUT_BACKUP)
         check_contains(brokers.run("restore", "--from", brokers.url, "--topic", "events", "--yes", code=2).text, "--as")
         brokers.await_backup()
         folder = brokers.folder_of("events").parent

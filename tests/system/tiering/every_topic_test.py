@@ -3,7 +3,7 @@
 import process
 import report
 import transaction_wire
-from backups import TIERED, StoreCluster, new_store
+from backups import TIERED, WITHOUT_BACKUP, StoreCluster, new_store
 from report import check, check_contains, check_equal
 
 LEVELS = ("read_uncommitted", "read_committed")
@@ -24,7 +24,7 @@ def a_topic_with_the_default_configs_comes_back_as_it_was():
         transaction_wire.Producer(source, "orders").run(True, False, True)
         source.produce_numbers("orders", range(100))
         source.run("topic", "delete-records", "orders", "-p", 0, "--before", 1)
-        source.produce_numbers(source.add_topic("scratch", {"remote.log.copy.disable": "true"}), range(5))
+        source.produce_numbers(source.add_topic("scratch", WITHOUT_BACKUP), range(5))
         source.await_backup("orders")
         expected, configs = [source.records("orders", level) for level in LEVELS], source.configs("orders")
         check_equal(source.json("tier", "status")["without_backup"], ["scratch"], "the topics without a backup")

@@ -6,7 +6,7 @@ import threading
 import console_api
 import process
 import report
-from backups import COMPACTED, TIERED, StoreCluster, copy_of, date_snapshots, flip_byte, new_store
+from backups import COMPACTED, TIERED, WITHOUT_BACKUP, StoreCluster, copy_of, date_snapshots, flip_byte, new_store
 from commands import troupe
 from report import check, check_contains, check_equal
 
@@ -38,7 +38,7 @@ def status_shows_offsets_and_problems():
     brokers.members[0].admin = f"127.0.0.1:{console.port}"
     brokers.write()
     with brokers:
-        brokers.add_topic("plain")
+        brokers.add_topic("plain", WITHOUT_BACKUP)
         brokers.produce_numbers(brokers.add_topic("prices", COMPACTED), range(10))
         brokers.add_topic("events", TIERED | {"segment.bytes": "1048576", "local.retention.ms": "1"}, 3)
         brokers.run("produce", "events", "-p", 0, lines=["x" * 1000] * 3000)

@@ -61,11 +61,12 @@ CAF_TEST(a follower keeps what its leader has trimmed if a recovery goes back to
   std::unique_ptr<simulated_file_system> older;
   tiered_cluster cluster{3};
   cluster.start();
-  cluster.create("t", {{2, 3}}, {{"min.insync.replicas", "1"}});
+  cluster.create("t", {{2, 3}}, {{"min.insync.replicas", "1"}, {"remote.log.copy.disable", "true"}});
   cluster.write("t", 12);
   cluster.node(3).process.crash();
   older = cluster.node(1).disk.durable_copy();
-  const auto tiered = tiered_cluster::tiered();
+  auto tiered = tiered_cluster::tiered();
+  tiered["remote.log.copy.disable"] = "false";
   CAF_REQUIRE(cluster.admin().alter_configs({.name = "t"}, {tiered.begin(), tiered.end()}));
   CAF_REQUIRE(cluster.evicts("t", 12));
   for (int id : {1, 2})
