@@ -96,6 +96,12 @@ private:
     if (!input.header(worker::replay_header) || input.header("troupe.error")) // it may be another actor's dead letter
       std::erase_if(posted.record.headers,
                     [](const auto& one) { return strings::equal_ignoring_case(one.key, kept_key_header); });
+    const auto key = options_->endpoint.url.uses_key() && input.has_key() ? input.key<decoded_text>().text : "";
+    erase_header(posted.record, decoded_key_header);
+    if (!key.empty() && key != input.key())
+      posted.record.headers.push_back({decoded_key_header, key});
+    if (const auto filled = options_->endpoint.url.filled_from(posted); !filled)
+      throw decode_error{"a record that fits the URL", input.value(), filled.error().detail};
     auto options = options_->call;
     if (input.key().empty()) {
       posted.record.key.reset();
@@ -129,6 +135,7 @@ private:
       return;
     if (failure.reason == call_failure::cancelled && !in.has_dead_letter_topic())
       return in.warn("dropping the cancelled record, because the actor has no dead_letter_topic");
+    erase_header(posted.record, decoded_key_header);
     // A refused record gets a new key, because a service may repeat its response to a key that it knows.
     if (failure.may_have_happened && !posted.header(kept_key_header))
       posted.record.headers.push_back({kept_key_header, call_id});

@@ -23,7 +23,7 @@ constexpr std::int64_t retry_after_max_s = 86'400;
 struct permitted_request {
   /// Reads the files each time, so that a secret can be replaced while the actor runs.
   permitted_request(const http_endpoint& to, const node_permissions& node) {
-    const auto& url = request.url = to.url_file.empty() ? to.url : read_secret(node, to.url_file);
+    const auto& url = request.url = to.url_file.empty() ? to.url.fixed_part() : read_secret(node, to.url_file);
     if (const auto problem = url_problem(to, node); !problem.empty())
       throw std::runtime_error{"cannot call "
                                + printable(to.url_file.empty() ? without_credentials(url) : "the URL in " + to.url_file)
@@ -50,8 +50,9 @@ struct permitted_request {
     std::vector<std::string_view> values;
     for (const auto& [name, value] : to.headers.fixed())
       values.emplace_back(value);
-    if (const auto query = to.url.find('?'); query != to.url.npos)
-      for (const auto parameter : strings::split(std::string_view{to.url}.substr(query + 1), '&'))
+    const std::string_view url = to.url.written();
+    if (const auto query = url.find('?'); query != url.npos)
+      for (const auto parameter : strings::split(url.substr(query + 1), '&'))
         values.push_back(parameter.substr(parameter.find('=') + 1));
     for (const auto value : values)
       if (value.size() >= secret_min_bytes)
@@ -143,15 +144,20 @@ std::string quoted_without(const std::vector<std::string>& secrets, std::string_
   return printable(quoted);
 }
 
-void check_url_option(option_reader& read, const std::string& url) {
-  if (const auto valid = security::comparable_url(url); !valid)
-    read.reject("url", url.empty() ? "is required, unless url_file is set" : "is invalid: " + valid.error().detail);
-  else if (url.find_first_of("{}") != url.npos)
-    read.reject("url", "takes no placeholders; the service gets the key in the header Troupe-Key");
-  else if (!security::is_private_url(url))
+http_url read_url_option(option_reader& read) {
+  const auto written = read.text("url");
+  auto url = http_url::parse(written);
+  if (!url) {
+    read.reject("url", written.empty() ? "is required, unless url_file is set" : "is invalid: " + url.error().detail);
+    return {};
+  }
+  if (url->has_placeholders())
+    read.since(metadata_level::url_placeholders, {"url"});
+  if (!security::is_private_url(url->fixed_part()))
     for (const auto* key : {"token_file", "headers_file"})
       if (read.has(key) && !read.text(key).empty())
         read.reject(key, "needs a URL with https://, or one on this machine");
+  return std::move(*url);
 }
 
 } // namespace
@@ -172,12 +178,12 @@ bool node_permissions::allows(const std::string& url) const {
 }
 
 http_endpoint::http_endpoint(option_reader& read)
-    : url(read.text("url")), url_file(read.text("url_file")), method(strings::upper(read.text("method", "POST"))),
+    : url_file(read.text("url_file")), method(strings::upper(read.text("method", "POST"))),
       content_type(read.text("content_type", "application/json")), token_file(read.text("token_file")),
       headers_file(read.text("headers_file")), signing_secret_file(read.text("signing_secret_file")),
       ca_file(read.text("ca_file")), headers(read), statuses(read) {
   if (url_file.empty())
-    check_url_option(read, url);
+    url = read_url_option(read);
   else if (read.has("url"))
     read.reject("url_file", "cannot be combined with url");
   if (method != "POST" && method != "PUT" && method != "PATCH" && method != "DELETE" && method != "GET")
@@ -197,6 +203,12 @@ std::optional<std::string> http_endpoint::send(const node_permissions& node, con
                                                const attempt& current) const {
   permitted_request permitted{*this, node};
   auto& request = permitted.request;
+  if (url.has_placeholders()) {
+    auto filled = url.filled_from(posted);
+    if (!filled) // the URL has changed since the call was made
+      throw call_refused{filled.error().detail};
+    request.url = std::move(*filled);
+  }
   request.timeout_ms = current.timeout().count();
   request.needs_body = posted.needs_response;
   if (method != "GET") {

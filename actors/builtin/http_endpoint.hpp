@@ -3,6 +3,7 @@
 
 #include "actors/builtin/http_headers.hpp"
 #include "actors/builtin/http_statuses.hpp"
+#include "actors/builtin/http_url.hpp"
 #include "actors/builtin/record_fields.hpp"
 #include "runtime/object_store/open_store.hpp"
 
@@ -32,7 +33,7 @@ struct http_endpoint {
   /// Whether the content type is one that a value with a schema is decoded for.
   bool sends_text() const;
 
-  std::string url;
+  http_url url;
   std::string url_file;
   std::string method;
   std::string content_type;

@@ -11,6 +11,8 @@ namespace troupe::builtin {
 constexpr auto post_task = "post";
 /// Of a dead letter that may have taken effect: the Idempotency-Key for its replay.
 constexpr std::string_view kept_key_header = "troupe.http.idempotency-key";
+/// The JSON of a key with a schema, if a placeholder of the URL needs it.
+constexpr std::string_view decoded_key_header = "troupe.http.key";
 
 /// The argument of a call, with all that a dead letter needs. With the response as its value, it is also the result.
 /// It is stored as a sequence of sized() fields, each empty for null or else '=' and the text:
