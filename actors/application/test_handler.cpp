@@ -345,6 +345,7 @@ private:
   }
 
   void collect() {
+    state_.wants_commit = false; // each record is followed by a commit anyway
     for (auto& [topic, outputs] : state_.outputs.take())
       for (auto& record : outputs.records)
         sent_[topic].push_back(to_message(topic, std::move(record)));

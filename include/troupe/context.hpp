@@ -212,6 +212,12 @@ public:
 
   /// With commit_policy::manual: commits the partition up to and including this record.
   void commit(const message& handled);
+  /// Flushes and commits after this call, instead of at the end of the interval. It bounds what a handler collects for
+  /// flush().
+  void commit_now();
+  /// For a type with acts_exactly_once: where this instance would continue after a failure. It is 0 before the first
+  /// record of a partition. Nothing if the instance does not read the partition, and in a test_handler.
+  std::optional<std::int64_t> committed_offset(std::string_view topic, std::int32_t partition) const;
   /// Commits and ends the job after this call. In a placed actor, it stops this instance until it is restarted or
   /// moved.
   void stop();

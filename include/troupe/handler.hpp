@@ -76,7 +76,14 @@ private:
 /// Outside the call for a record or a stored timer, the handler is replaced, which does not count against max_restarts.
 class outage : public retry_later {
 public:
-  using retry_later::retry_later;
+  /// Only users who may read the actor's input see `record_text`, after `why`.
+  explicit outage(const std::string& why, std::string record_text = {})
+      : retry_later(why), record_text_(std::move(record_text)) {}
+
+  const std::string& record_text() const noexcept { return record_text_; }
+
+private:
+  std::string record_text_;
 };
 
 /// An outage that lasts until an operator acts, so `troupe status` is unhealthy at once. The text names the remedy.

@@ -178,6 +178,7 @@ struct current_step {
   std::optional<std::string> problem; ///< by context::report_problem()
   bool has_new_gauges = false;
   bool has_new_replies = false; ///< a caller waits for the next commit
+  bool wants_commit = false;    ///< by context::commit_now()
   bool wants_stop = false;
 };
 
@@ -220,6 +221,7 @@ public:
   std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
   std::int64_t reached_ms = 0;                       ///< by context::report_progress(); 0: the handler reports none
   std::int64_t reset_at_ms = 0;                      ///< as input_mark::reset
+  client::offset_map committed_offsets;              ///< only for a type that acts exactly once
   bool has_warned = false;
   bool has_told = false;
   std::deque<std::string> delivered_replies; ///< the ids of those that a caller has read, the oldest first

@@ -427,6 +427,17 @@ void context::commit(const message& handled) {
   state_->tentative_commits[std::move(input)] = {offset{handled.offset() + 1}};
 }
 
+void context::commit_now() {
+  require_turn();
+  state_->wants_commit = true;
+}
+
+std::optional<std::int64_t> context::committed_offset(std::string_view topic, std::int32_t partition) const {
+  require_turn();
+  const auto found = state_->committed_offsets.find({std::string{topic}, partition_id{partition}});
+  return found != state_->committed_offsets.end() ? std::optional{found->second.next.value()} : std::nullopt;
+}
+
 void context::stop() {
   require_turn();
   state_->wants_stop = true;

@@ -125,8 +125,10 @@ private:
     if (const auto* undecodable = dynamic_cast<const decode_error*>(&thrown);
         undecodable != nullptr && !undecodable->expected().empty())
       return handler_error("cannot decode it as " + undecodable->expected(), thrown.what());
-    if (dynamic_cast<const outage*>(&thrown) != nullptr)
-      return thrown.what();
+    if (const auto* shown = dynamic_cast<const outage*>(&thrown)) {
+      const std::string why = shown->what();
+      return shown->record_text().empty() ? why : state_.quoting(why, why + ": " + shown->record_text());
+    }
     const auto is_retry = dynamic_cast<const retry_later*>(&thrown) != nullptr;
     return handler_error(is_retry ? "the handler has asked for a retry" : handler_failed, thrown.what());
   }

@@ -50,8 +50,9 @@ void record_steps::accept_call() {
 }
 
 bool record_steps::should_yield() const {
-  return state_.wants_stop || state_.stores.needs_commit() || state_.outputs.size_bytes() >= step_output_bytes
-         || step_.result.given_up_timer != 0 || state_.progress.should_yield.load(std::memory_order_relaxed);
+  return state_.wants_stop || state_.wants_commit || state_.stores.needs_commit()
+         || state_.outputs.size_bytes() >= step_output_bytes || step_.result.given_up_timer != 0
+         || state_.progress.should_yield.load(std::memory_order_relaxed);
 }
 
 void record_steps::fire_timers() {

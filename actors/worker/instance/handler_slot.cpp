@@ -172,6 +172,7 @@ bool handler_slot::step_returned(handler_step& step) {
   step.result.wants_stop = state_->wants_stop;
   step.result.store_bytes = state_->stores.size_bytes();
   step.result.needs_commit |= state_->stores.needs_commit();
+  step.result.needs_commit |= std::exchange(state_->wants_commit, false);
   step.result.has_replies = std::exchange(state_->has_new_replies, false);
   step.result.stored_timers = tables.pending_count();
   step.result.late_records = std::exchange(state_->late_records, 0);

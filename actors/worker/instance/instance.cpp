@@ -509,6 +509,8 @@ private:
       purger_.committed(actor_.definition.inputs.back(), offsets_.positions());
     if (!actor_.replay_topic.empty())
       replay_purger_.committed(actor_.replay_topic, offsets_.positions());
+    if (actor_.type.traits().acts_exactly_once)
+      state().committed_offsets = offsets_.positions();
     must_persist_ = true;
     tasks_.committed(); // first, so that a read sees the new calls
     serve_reads();

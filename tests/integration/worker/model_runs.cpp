@@ -176,7 +176,7 @@ private:
       control(admin_requests::actor_control::pause);
     }
     if (random_.one_in(2)) {
-      world.trouble = static_cast<outage>(1 + random_.below(3));
+      world.trouble = static_cast<generated::outage>(1 + random_.below(3));
       note("outage " + encoded(static_cast<int>(world.trouble)));
     }
     if (world.trouble == outage::events_fail)
