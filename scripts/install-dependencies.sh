@@ -31,7 +31,7 @@ packages_of() {
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
     systemd) echo "$(packages_of deb)" qemu-system-x86 mmdebstrap e2fsprogs ;;
     dist) echo "${build[@]}" ca-certificates python3 ;;
-    dist-test) echo "${tests[@]}" curl python3-venv iproute2 util-linux openssl debootstrap ;;
+    dist-test) echo "${tests[@]}" curl python3-venv iproute2 util-linux openssl debootstrap postgresql ;;
     arm64) echo "$(packages_of test)" g++-aarch64-linux-gnu qemu-user-static iproute2 util-linux ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
     deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux kcat openssl ;;

@@ -24,7 +24,7 @@ Architecture: $(field Architecture)
 Maintainer: $(field Maintainer)
 Installed-Size: $(du -sk --apparent-size $root/usr | cut -f 1)
 Depends: $(scripts/install-dependencies.sh --list libraries | paste -sd ,)
-Suggests: troupe, cmake, librocksdb-dev
+Suggests: troupe, cmake, librocksdb-dev, libpq5
 Section: libdevel
 Priority: optional
 Description: C++ library for actors and clients of the Troupe streaming platform

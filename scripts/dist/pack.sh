@@ -16,19 +16,22 @@ fail() { echo "pack: $*" >&2; exit 1; }
 
 loader=$(readelf -l "$program" 2> /dev/null | grep -oP 'interpreter: \K[^]]+') || fail "$1 is not a dynamically linked program"
 system=$sysroot/usr/lib/$multiarch
-# Loaded at run time: state on disk, the ciphers of older PKCS #12 stores, the letter case of principals, TLS roots, time zones.
-rocksdb=$system/librocksdb.so
+# Loaded at run time: state on disk, PostgreSQL's client, the ciphers of older PKCS #12 stores, the letter case of principals,
+# TLS roots, time zones.
+on_demand=("$system/librocksdb.so" "$system/libpq.so")
 legacy=$system/ossl-modules/legacy.so
 locale=$sysroot/usr/lib/locale/C.utf8/LC_CTYPE
 roots=$sysroot/usr/share/ca-certificates/mozilla
 zones=$sysroot/usr/share/zoneinfo
-for file in "$rocksdb" "$legacy" "$locale" "$roots" "$zones"; do
+for file in "${on_demand[@]}" "$legacy" "$locale" "$roots" "$zones"; do
   [ -e "$file" ] || fail "$file is missing: run scripts/install-dependencies.sh dist"
 done
-needed=$(ldd "$program" "$rocksdb" "$legacy")
+needed=$(ldd "$program" "${on_demand[@]}" "$legacy")
 if grep 'not found' <<< "$needed" >&2; then fail "$1 needs libraries that are not installed"; fi
 mapfile -t libraries < <(grep -oP '=> \K/.+(?= \(0x)' <<< "$needed" | sort -u)
-libraries+=("$system/$(readelf -d "$rocksdb" | grep -oP 'soname: \[\K[^]]+')")
+for file in "${on_demand[@]}"; do
+  libraries+=("$system/$(readelf -d "$file" | grep -oP 'soname: \[\K[^]]+')")
+done
 
 mkdir "$root"
 mkdir "$root"/{bin,lib,libexec,share}

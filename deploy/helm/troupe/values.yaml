@@ -64,9 +64,14 @@ external:
   sourceRanges: [] # the CIDR ranges that may connect; by default all
   insecure: false # allows it without TLS and authentication
 
-# For tiered storage and backups.
+# Passwords and certificates for actors, such as the password_file of a postgres_source. Each key of the secret is a file
+# in /etc/troupe/secrets, which becomes the first of the nodes' file_directories.
+actorSecrets:
+  secretName: ""
+
+# For tiered storage and backups. A file_sink uses the same server and keys, for a URL in options.allowed_urls.
 objectStore:
-  url: "" # s3://BUCKET/PREFIX
+  url: "" # s3://BUCKET/PREFIX; empty if only actors use a bucket
   endpoint: ""
   region: ""
   deletionDelay: "" # how long deleted objects stay, such as 7d

@@ -53,6 +53,7 @@ done
 is "files of root" "$(awk '$2 != "root/root"' "$work/contents" | wc -l)" 0
 is "conffiles" "$(dpkg-deb -I "$package" conffiles)" /etc/troupe/troupe.toml
 dpkg-deb -f "$package" Depends | grep -q 'libc6 (>=.*libcaf-core0.17' || die "dependencies: $(dpkg-deb -f "$package" Depends)"
+[ "$(dpkg-deb -f "$package" Depends Recommends | grep libpq)" = 'Recommends: libpq5' ] || die "libpq5 must be recommended, not required"
 ok "dependencies on the libraries it needs"
 if command -v lintian > /dev/null; then
   lintian --fail-on error,warning --suppress-tags initial-upload-closes-no-bugs "$package" > "$work/lintian" ||

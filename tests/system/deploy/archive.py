@@ -10,9 +10,10 @@ import ssl
 import struct
 import threading
 
+import postgres
 import process
 from commands import BINARY, ROOT, run
-from report import Cases, check, check_contains, check_equal, main
+from report import Cases, check, check_contains, check_equal, expect, main
 from tls_files import Authority
 
 cases = Cases("archive")
@@ -106,7 +107,7 @@ class Machine:
 def every_package_has_its_licence(machine):
     share = machine.path(FOLDER) / "share"
     packages = {line.split("\t")[0] for line in (share / "packages.tsv").read_text().splitlines()[1:]}
-    check_contains(" ".join(packages), "libc6", "librocksdb", "libssl3", "libcli11-dev")
+    check_contains(" ".join(packages), "libc6", "librocksdb", "libpq5", "libssl3", "libcli11-dev")
     check_equal(packages - {path.name for path in (share / "licenses").iterdir()}, set(), "without a licence")
     check_contains((share / "zsh/site-functions/_troupe").read_text(), "#compdef troupe")
 
@@ -132,6 +133,27 @@ def up_runs_a_users_program_with_state_on_disk(machine):
     with machine.running("up", topology, program="/tmp/shop/bin/shop"):
         process.wait_until(lambda: list(machine.root.glob("tmp/**/actors/stock.*/CURRENT")), 90, "RocksDB", 0.1)
         check_contains(machine.troupe("actor", "ask", "stock", "apples", 10).out, "10 in stock")
+
+
+@cases.case
+def postgres_is_read_with_the_folders_libpq(machine):
+    with postgres.Server(process.workdir("archive"), tls=True) as database:
+        database.sql(
+            "CREATE TABLE items (id int PRIMARY KEY); INSERT INTO items VALUES (17); GRANT SELECT ON items TO troupe;"
+            "CREATE PUBLICATION troupe FOR TABLE items"
+        )
+        for file in database.secrets.iterdir():
+            machine.write(f"/secrets/{file.name}", file.read_text())
+        options = {**database.actor_options(), "publication": "troupe", "tables.items": "public.items"}
+        topology = machine.write(
+            "/source.toml",
+            f"[[node]]\nallowed_urls = ['{database.url()}']\nfile_directories = ['/secrets']\n[[topic]]\nname = 'items'\n"
+            "[[actor]]\nname = 'shop'\ntype = 'postgres_source'\noutputs = ['items']\n"
+            + "".join(f"options.{key} = '{value}'\n" for key, value in options.items()),
+        )
+        with machine.running("up", topology):
+            read = ("consume", "items", "--from", "beginning", "--until-end")
+            expect(lambda: machine.troupe(*read, code=None).out, '{"id":17}\n', "the row")
 
 
 @cases.case

@@ -43,6 +43,7 @@ CLOUD = {
 }
 ACLS = {"acls": [{"principal": "billing", "topic": "orders", "producer": True}]}
 GRANT = {"actors": [{"name": "twos", "type": "copy", "inputs": ["orders"], "grant_acls": True}]}
+LAKE = {"actors": [{"name": "lake", "type": "file_sink", "inputs": ["orders"], "options": {"url": "s3://lake/orders"}}]}
 SCRIPT = {"actors": [{"name": "totals", "type": "lua", "inputs": ["orders"]}]}
 
 
@@ -103,6 +104,25 @@ def the_http_listener_takes_the_names_of_its_service():
         file.write_text(objects["ConfigMap/troupe"]["data"]["troupe.toml"])
         shown = troupe("config", "show", file, "--name", "troupe-0", env={"POD_NAMESPACE": "shop"}).out
         check_contains(shown, "0.0.0.0:8080,insecure", "troupe.shop.svc", "shop.example")
+
+
+@cases.case
+def actors_get_their_passwords_and_a_bucket():
+    values = {
+        "actorSecrets": {"secretName": "databases"},
+        "objectStore": {"endpoint": "https://127.0.0.1:9", "secretName": "keys"},
+        "options": {"allowed_urls": ["postgresql://troupe@db/shop", "s3://lake/orders"], "file_directories": "/lake"},
+        "workers": {"replicas": 1},
+        "topology": LAKE,
+    }
+    objects = helm.objects_of(helm.render(values))
+    for pool in ("troupe", "troupe-worker"):
+        check_contains(str(objects[f"StatefulSet/{pool}"]), "databases", "/etc/troupe/secrets", "keys")
+    file = pathlib.Path(process.workdir("chart")) / "troupe.toml"
+    file.write_text(objects["ConfigMap/troupe"]["data"]["troupe.toml"])
+    check_equal(tomllib.loads(file.read_text())["file_directories"], ["/etc/troupe/secrets", "/lake"], "directories")
+    said = troupe("config", "check", file, env={"POD_NAMESPACE": "shop"}).text
+    check_equal(said.count("has no effect"), 0, said)
 
 
 @cases.case
@@ -189,6 +209,7 @@ def mistakes_are_named():
             {"topology": GRANT, "sasl": {"secretName": "admin"}, "options": {"native.principal": "User:app"}},
             "set the actor's principal",
         ),
+        ({"topology": LAKE}, "list that in options.allowed_urls"),
         ({"topology": SCRIPT}, "set options.allow_scripts"),
         ({"topology": SCRIPT, "options": {"allow_scripts": False}}, "set options.allow_scripts"),
     ):

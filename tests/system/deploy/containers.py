@@ -66,7 +66,7 @@ def the_file_tree_is_complete_and_belongs_to_root(image, _):
     check_equal(tools.run("id", "-un"), b"troupe\n", "the user")
     check(b"BEGIN CERTIFICATE" in tools.run("cat", "/usr/lib/ssl/cert.pem"), "OpenSSL's default trust store")
     tools.run("ls", "/usr/share/doc/libc6/copyright", "/var/lib/dpkg/status.d/libc6")
-    tools.run("sh", "-c", "ls /opt/troupe/lib/librocksdb.so.*")
+    tools.run("sh", "-c", "ls /opt/troupe/lib/librocksdb.so.* /opt/troupe/lib/libpq.so.5")
 
 
 @cases.case

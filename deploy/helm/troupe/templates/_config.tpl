@@ -69,6 +69,11 @@
   {{- end }}
   {{- $_ := set $all $name $value }}
 {{- end }}
+{{- if ($v.actorSecrets | default dict).secretName }}
+  {{- $directories := list "/etc/troupe/secrets" }}
+  {{- with $all.file_directories }}{{ $directories = concat $directories (kindIs "string" . | ternary (splitList "," (toString .)) .) }}{{ end }}
+  {{- $_ := set $all "file_directories" $directories }}
+{{- end }}
 {{- if include "troupe.hasHttpListener" . }}
   {{- /* A listener without logins takes only these host names. */}}
   {{- $service := include "troupe.name" . }}

@@ -22,8 +22,14 @@
 {{- if and (include "troupe.hasHttpListener" .) $v.sasl.secretName (not $v.tls.secretName) }}
   {{- fail "the HTTP listener accepts passwords only over TLS: set tls.secretName" }}
 {{- end }}
-{{- if and (not $v.objectStore.url) (or $v.objectStore.endpoint $v.objectStore.region $v.objectStore.secretName $v.objectStore.deletionDelay) }}
-  {{- fail "the values in objectStore need objectStore.url" }}
+{{- if not $v.objectStore.url }}
+  {{- if $v.objectStore.deletionDelay }}
+    {{- fail "objectStore.deletionDelay needs objectStore.url" }}
+  {{- end }}
+  {{- $allowsBuckets := pick ($v.options | default dict) "allowed_urls" "allowed.urls" | toJson | contains "s3://" }}
+  {{- if and (not $allowsBuckets) (or $v.objectStore.endpoint $v.objectStore.region $v.objectStore.secretName) }}
+    {{- fail "the values in objectStore need objectStore.url, or a bucket in options.allowed_urls" }}
+  {{- end }}
 {{- end }}
 {{- if $v.external.host }}
   {{- if not (or (include "troupe.isSecure" .) $v.external.insecure) }}
@@ -54,6 +60,11 @@
   {{- range $v.topology.actors }}
     {{- if and (eq (toString .type) "lua") (not $hasScripts) }}
       {{- fail (printf "the actor %v is a script: set options.allow_scripts to true" .name) }}
+    {{- end }}
+    {{- if and (has (toString .type) (list "postgres_source" "postgres_sink" "file_sink")) (.options | default dict).url }}
+      {{- if not (include "troupe.isOptionOn" (dict "root" $ "name" "allowed_urls")) }}
+        {{- fail (printf "the actor %v has a url: list that in options.allowed_urls" .name) }}
+      {{- end }}
     {{- end }}
     {{- if and .grant_acls (not $hasAuthorizer) }}
       {{- fail (printf "grant_acls of the actor %v needs an authorizer: set sasl.secretName, and leave sasl.acls on" .name) }}

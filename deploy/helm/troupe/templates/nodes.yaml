@@ -5,6 +5,7 @@
 {{- $secrets := dict "certificates" ($v.peerCertificates.secretName | default (print (include "troupe.name" $) "-certificates")) }}
 {{- with $v.tls.secretName }}{{ $_ := set $secrets "tls" . }}{{ end }}
 {{- with $v.sasl.secretName }}{{ $_ := set $secrets "sasl" . }}{{ end }}
+{{- with ($v.actorSecrets | default dict).secretName }}{{ $_ := set $secrets "secrets" . }}{{ end }}
 {{- range $name, $pool := $pools }}
 {{- $isBroker := eq $name (include "troupe.name" $) }}
 {{- $claims := dict "data" $pool.storage }}
