@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores postgres tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores postgres tiering postgres ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -84,7 +84,7 @@ test-previous: ## run the previous release's guides and tutorial against this bu
 	@$(call programs,all)
 	@PYTHONPATH=tests/support python3 -B tests/system/release/previous_tests.py $(TEST_JOBS) '$(CASES)'
 
-release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, test-previous, the packages, the chart, S3 servers, other clients, the console and fuzzing
+release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, test-previous, the packages, the chart, S3 servers, PostgreSQL, other clients, the console and fuzzing
 	@.ci/run --release
 
 soak: ## run the long form of every job that CI samples, and a sample of the sanitizers, mutants and compat; takes hours
@@ -166,6 +166,13 @@ object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with m
 postgres: build ## test the PostgreSQL actors against a newer server than Debian's (with micromamba)
 	@$(install) test
 	@PYTHONPATH=tests/support python3 -B tests/system/postgres/source_newer.py $(CASES)
+
+MODEL_SEEDS ?= 1-50
+postgres: ## test postgres_source and postgres_sink with Debian's PostgreSQL and a newer one (with micromamba); CASES=model for only the seeds in MODEL_SEEDS
+	@$(install) test
+	@$(call programs,troupe)
+	@$(if $(filter model,$(CASES)),true,ctest --preset release -j $(JOBS) -R '^(postgres/.*$(CASES).*|manual/postgres_guide)$$')
+	@$(if $(filter-out model,$(CASES)),true,PYTHONPATH=tests/support python3 -B tests/system/postgres/model.py $(MODEL_SEEDS) --jobs $(TEST_JOBS))
 
 ecosystem: build ## test MirrorMaker 2, Kafka Connect, Debezium, Kafka Streams and Spring Kafka; compare Avro with its Java library
 	@$(install) ecosystem

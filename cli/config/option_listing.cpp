@@ -71,7 +71,7 @@ const std::map<std::string_view, std::string_view> declared_actor_defaults{
     {"timestamps", "input for an aggregate whose windows a later one adds up by timestamp; otherwise now"},
     {"wait.for.upstream",
      "true if another actor writes its table, or an input of an actor with timers or with state and several inputs"},
-    {"guarantee", "exactly-once; at-least-once for a queue, a file_sink, and http without outputs"},
+    {"guarantee", "exactly-once; at-least-once for a queue, a file_sink with a path, and http without outputs"},
 };
 
 std::vector<config::listed_option> list_actor_options() {

@@ -129,8 +129,7 @@ handler_type file_sink_type(const node_permissions& node) {
     traits.retires = rolls;
     traits.endpoint_options = sink_target_options;
     if (rolls)
-      traits.deletion_note = "it first writes the lines that it holds to their files; with --force, they are discarded "
-                             "if that fails";
+      traits.deletion_note = "it first writes the lines that it holds to their files";
   });
 }
 
