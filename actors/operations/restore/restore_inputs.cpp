@@ -7,6 +7,7 @@
 #include "actors/operations/replica_logs.hpp"
 #include "actors/operations/restore/actor_state.hpp"
 #include "actors/operations/restore/backup_check.hpp"
+#include "actors/operations/restore/forwarded_records.hpp"
 #include "actors/operations/restore/schema_inputs.hpp"
 #include "actors/operations/restore/source_choice.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
@@ -231,6 +232,11 @@ result<restore_source> read_restore_source(objects::object_store& store, const s
   auto groups = schemas.and_then([&](const auto&) { return replay_offsets_topic(reader, *stored); });
   if (!groups)
     return fail(std::move(groups));
+  auto scan = [&](const stored_partition& partition, offset from, const batch_callback& visit) {
+    return reader.for_each_committed(partition, from, partition.state.end, visit);
+  };
+  if (auto dropped = drop_repeated_forwards(*stored, *groups, scan); !dropped)
+    return fail(std::move(dropped));
   auto has_records = [&](const stored_partition& partition, offset from, offset end) {
     auto is_found = false;
     auto note = [&](const record::batch_view&) {
