@@ -34,13 +34,13 @@ CAF_TEST(a moved link is followed after the old file has been finished) {
     const auto old_one = "v" + std::to_string(++release);
     const auto new_one = "v" + std::to_string(++release);
     positions.clear();
-    append(old_one + "/log/app.log", "1\n");
+    append(old_one + "/app.log", "1\n");
     link("current", old_one);
-    follow("current/log/", "app.log");
+    follow("current/", "app.log");
     CAF_CHECK_EQUAL(run(), "1|");
     for (const auto& [from, to] : {std::pair{old_one, new_one}, {new_one, old_one}, {old_one, new_one}}) {
-      append(from + "/log/app.log", "last\n");
-      append(to + "/log/app.log", "first\n");
+      append(from + "/app.log", "last\n");
+      append(to + "/app.log", "first\n");
       link("current", to);
       if (restarts)
         follower.reset();
