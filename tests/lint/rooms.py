@@ -595,6 +595,7 @@ PUBLIC = {
         "context",
         "entity",
         "handler",
+        "handler_members",
         "join",
         "json_codec",
         "json_numbers",
