@@ -7,6 +7,7 @@
 #include "actors/builtin/file_source.hpp"
 #include "actors/builtin/http_actor.hpp"
 #include "actors/builtin/lua/lua_actor.hpp"
+#include "actors/builtin/postgres/sink.hpp"
 #include "actors/builtin/postgres/source.hpp"
 #include "actors/builtin/postgres/source_options.hpp"
 #include "runtime/metadata/own_type.hpp"
@@ -45,7 +46,7 @@ void read_file_source_options(option_reader& read, const metadata::actor_definit
   builtin::file_source_options{read};
 }
 
-const std::array<builtin_type, 8> builtin_types{{
+const std::array<builtin_type, 9> builtin_types{{
     {"copy", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::copy_options{read}; },
      [](const auto&) { return builtin::copy_type(); }},
     {"aggregate", topic_use::required, topic_use::optional,
@@ -67,6 +68,8 @@ const std::array<builtin_type, 8> builtin_types{{
        builtin::postgres_source_options{read, actor.outputs};
      },
      builtin::postgres_source_type, true},
+    {"postgres_sink", topic_use::required, topic_use::none,
+     [](auto& read, const auto&) { builtin::postgres_sink_options{read}; }, builtin::postgres_sink_type, true},
 }};
 
 const builtin_type* find_builtin_type(std::string_view name) {
