@@ -168,11 +168,16 @@ public:
     std::optional<text_pair> failure;
     step_ = {.request = {.what = worker::step_kind::timers}};
     state_.progress.should_yield = true;
+    const auto give_up = [&](const char* error) {
+      failure.emplace(time_.tables.take_due(wall_now(state_)).value().owner(), error);
+      state_.stores.accept();
+    };
     try {
       run([this] { fire_timers(); });
     } catch (const std::exception& thrown) {
-      failure.emplace(time_.tables.take_due(wall_now(state_)).value().owner(), thrown.what());
-      state_.stores.accept();
+      give_up(thrown.what());
+    } catch (...) {
+      give_up("the handler threw an exception that is not a std::exception");
     }
     state_.progress.should_yield = false;
     return failure;
