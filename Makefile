@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores postgres tiering postgres ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores postgres tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -163,16 +163,14 @@ object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with m
 	@$(call programs,object-store-client)
 	@PYTHONPATH=tests/support python3 -B tests/system/object_store/servers.py $(CASES)
 
-postgres: build ## test the PostgreSQL actors against a newer server than Debian's (with micromamba)
-	@$(install) test
-	@PYTHONPATH=tests/support python3 -B tests/system/postgres/source_newer.py $(CASES)
-
 MODEL_SEEDS ?= 1-50
-postgres: ## test postgres_source and postgres_sink with Debian's PostgreSQL and a newer one (with micromamba); CASES=model for only the seeds in MODEL_SEEDS
+postgres_parts = $(or $(CASES),debian newer model)
+postgres: ## test the PostgreSQL actors with Debian's server, a newer one (with micromamba) and a model's MODEL_SEEDS; CASES='debian newer model' for some
 	@$(install) test
 	@$(call programs,troupe)
-	@$(if $(filter model,$(CASES)),true,ctest --preset release -j $(JOBS) -R '^(postgres/.*$(CASES).*|manual/postgres_guide)$$')
-	@$(if $(filter-out model,$(CASES)),true,PYTHONPATH=tests/support python3 -B tests/system/postgres/model.py $(MODEL_SEEDS) --jobs $(TEST_JOBS))
+	@$(if $(filter debian,$(postgres_parts)),ctest --preset release -j $(JOBS) -R '^(postgres/|manual/postgres_guide)')
+	@$(if $(filter newer,$(postgres_parts)),for script in tests/system/postgres/*newer.py; do PYTHONPATH=tests/support python3 -B "$$script"; done)
+	@$(if $(filter model,$(postgres_parts)),PYTHONPATH=tests/support python3 -B tests/system/postgres/model.py $(MODEL_SEEDS) --jobs $(TEST_JOBS))
 
 ecosystem: build ## test MirrorMaker 2, Kafka Connect, Debezium, Kafka Streams and Spring Kafka; compare Avro with its Java library
 	@$(install) ecosystem

@@ -44,6 +44,7 @@ enum class metadata_level : std::int16_t {
   chosen_files = 16,           ///< a file_source has options.exclude_files, start_at and skip_older_than
   csv_headers = 16,            ///< a copy reads CSV without options.columns
   url_placeholders = 16,       ///< the URL of an http actor may have placeholders
+  rolled_files = 16,           ///< a file_sink has options.directory or options.url
   latest = 16,
 };
 

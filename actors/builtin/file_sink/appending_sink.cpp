@@ -1,6 +1,6 @@
 #include "actors/builtin/file_sink/appending_sink.hpp"
 
-#include "runtime/worker/placement/wrong_node.hpp"
+#include "actors/worker/handler/wrong_node.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>

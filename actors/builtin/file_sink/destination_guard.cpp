@@ -1,7 +1,7 @@
 #include "actors/builtin/file_sink/destination_guard.hpp"
 
+#include "actors/worker/handler/wrong_node.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/worker/placement/wrong_node.hpp"
 
 namespace troupe::builtin {
 

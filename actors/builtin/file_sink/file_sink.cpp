@@ -101,7 +101,7 @@ private:
 
 file_sink_options::file_sink_options(option_reader& read)
     : path(read.text("path")), directory(read.text("directory")), url(read.text("url")), columns(read) {
-  read.since(metadata_level::retiring_actors, {"directory", "url"});
+  read.since(metadata_level::rolled_files, {"directory", "url"});
   check_sink_target(read, *this);
   if (const auto separator = read.text("key_separator"); read.has("key_separator"))
     key_separator = separator;
