@@ -17,6 +17,8 @@ namespace {
 
 constexpr std::int64_t next_broker_wait_ms = 10'000;
 constexpr std::int64_t startup_retry_ms = 1'000;
+/// The request costs a broker time for each of its partitions, so it is not repeated for every step of a large file.
+constexpr std::int64_t restore_check_interval_ms = 100;
 constexpr std::size_t remembered_messages_max = 10'000;
 
 /// Other errors may pass once more nodes are up.
@@ -108,10 +110,15 @@ result<void> startup_apply::skip_deleted(admin_client& admin, std::vector<step>&
 /// The restore may bring back what the file declares. A step that is in flight when it begins does no harm, because the
 /// restore holds its topics by name.
 bool startup_apply::waits_for_restore(admin_client& admin) {
+  if (operations::monotonic_ms() < next_restore_check_ms_)
+    return false;
   const auto is_restoring = admin_requests::has_unfinished_restore(admin);
   if (is_restoring.value_or(false))
     print_once("the file is applied once the restore has finished: see `troupe status`");
-  return is_restoring.value_or(true);
+  if (is_restoring.value_or(true))
+    return true;
+  next_restore_check_ms_ = operations::monotonic_ms() + restore_check_interval_ms;
+  return false;
 }
 
 bool startup_apply::run(const step& one) {

@@ -42,6 +42,7 @@ private:
   std::set<std::string> printed_;
   std::size_t most_brokers_ = 0;
   std::int64_t awaits_until_ms_ = 0;
+  std::int64_t next_restore_check_ms_ = 0;
   bool is_done_;
   bool is_link_missing_ = false; ///< in this attempt
   bool has_failed_ = false;

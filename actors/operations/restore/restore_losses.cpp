@@ -147,7 +147,7 @@ void note_forwarded_records(const backup& source, restore_plan& plan) {
   }
   if (!forwarding.empty())
     plan.notes.push_back(
-        "these actors can miss or repeat records that they forwarded between the last uploads of their "
+        "these actors can miss records that they forwarded between the last uploads of their "
         "offsets and of their repartition topics; `troupe actor reset` rebuilds the state from the inputs: "
         + some_names(plan.choices, forwarding));
 }

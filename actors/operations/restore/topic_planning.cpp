@@ -142,6 +142,16 @@ void judge_topic(const restore_source& source, const stored_topic& stored, const
   }
 }
 
+/// The retention.ms and retention.bytes of a snapshot's topics that set none, as far as it records them.
+metadata::config_overrides default_retention_of(const metadata::metadata_image& source) {
+  metadata::config_overrides defaults;
+  for (auto node : {tier::node_file_defaults, metadata::every_broker})
+    for (const std::string key : {"retention.ms", "retention.bytes"})
+      if (const auto& configs = source.broker_configs(node); configs.contains("log." + key))
+        defaults[key] = configs.at("log." + key);
+  return defaults;
+}
+
 struct topic_remarks {
   std::vector<std::string> reduced;
   std::vector<std::string> never_stored;
@@ -213,15 +223,6 @@ std::string some_names(const restore_choices& choices, const std::vector<std::st
     text += (i == 0 ? "" : ", ") + names[i];
   return names.size() > shown ? text + " and " + std::to_string(names.size() - shown) + " more (--json lists all)"
                               : text;
-}
-
-metadata::config_overrides default_retention_of(const metadata::metadata_image& source) {
-  metadata::config_overrides defaults;
-  for (auto node : {tier::node_file_defaults, metadata::every_broker})
-    for (const std::string key : {"retention.ms", "retention.bytes"})
-      if (const auto& configs = source.broker_configs(node); configs.contains("log." + key))
-        defaults[key] = configs.at("log." + key);
-  return defaults;
 }
 
 void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,

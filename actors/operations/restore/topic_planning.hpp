@@ -12,9 +12,6 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
 /// The topic folders whose objects it uses, its own included.
 std::set<std::string> folders_of(const backup& source, const stored_topic& stored);
 
-/// The retention.ms and retention.bytes of a snapshot's topics that set none, as far as it records them.
-metadata::config_overrides default_retention_of(const metadata::metadata_image& source);
-
 /// Throttles belong to a reassignment of the source, and name its brokers.
 inline bool is_throttle_config(std::string_view key) { return key.find(".throttled.") != std::string_view::npos; }
 

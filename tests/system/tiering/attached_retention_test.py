@@ -1,4 +1,4 @@
-"""After `troupe tier attach`, each topic has the retention of the history that was chosen for it."""
+"""After `troupe tier attach`, each topic has the longer of its two retentions. None runs until then."""
 
 import process
 import report
@@ -20,7 +20,7 @@ def await_expiry(brokers, topic):
 
 
 @cases.case
-def a_topic_that_keeps_its_disks_keeps_its_retention():
+def a_shorter_retention_in_the_store_deletes_nothing():
     with StoreCluster(new_store()) as brokers:
         backed_up = {
             "tiered": TIERED,
@@ -45,12 +45,35 @@ def a_topic_that_keeps_its_disks_keeps_its_retention():
             attach(older, "disks", "--topic", topic)
         older.stop()
         shown = attach(older.start(), "store")
-        await_expiry(older, "other")
+        check_equal(older.configs("other")["retention.ms"], "-1", "the retention of a topic that takes the store")
         check_equal({topic: values(older, topic) for topic in kept}, dict.fromkeys(kept, RECORDS), "the records")
         retention = {topic: older.configs(topic)["retention.ms"] for topic in kept}
         check_equal(retention, dict.fromkeys(kept, "604800000") | {"tiered": "-1"}, "their retention")
-        check_contains(shown, "'tiered' keeps its retention.ms, as an earlier --keep disks", "'inheriting' gets its")
+        check_contains(
+            shown,
+            "'tiered' has retention.ms=-1 on the disks and 1 in the store, and the longer one applies",
+            "'other-plain' gets its present retention.ms=604800000",
+        )
         check(not any(older.store.rglob("*.kept.*")), "the markers of the kept topics are removed")
+
+
+@cases.case
+def no_retention_runs_until_the_choice_is_complete():
+    with StoreCluster(new_store()) as brokers:
+        topics = [brokers.add_topic("plain"), brokers.add_topic("compacted", {"cleanup.policy": "compact,delete"})]
+        write(brokers, RECORDS, *topics)
+        older = copy_disk(brokers, log_retention_ms=1)
+        write(brokers, [10], *topics)
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        for topic in topics:
+            attach(older, "disks", "--topic", topic)
+        older.stop()
+        await_status(older.start(), 1, "troupe tier attach")
+        check_equal({topic: values(older, topic) for topic in topics}, dict.fromkeys(topics, RECORDS), "the records")
+        attach(older, "disks")
+        for topic in topics:
+            await_expiry(older, topic)
 
 
 @cases.case
@@ -136,7 +159,7 @@ def a_retention_that_compaction_ignores_in_the_store_deletes_nothing():
         await_status(older, 1, "troupe tier attach")
         attach(older, "store")
         for topic in topics:
-            check_equal(older.configs(topic)["retention.ms"], "604800000", f"the retention of {topic}")
+            check_equal(older.configs(topic)["retention.ms"], "-1", f"the retention of {topic}")
             check_equal(values(older, topic), RECORDS, f"the records of {topic}")
 
 
@@ -169,7 +192,7 @@ def the_default_retention_of_the_store_may_come_from_a_node_file():
     with older:
         await_status(older, 1, "troupe tier attach")
         attach(older, "store")
-        check_equal(older.configs("plain")["retention.ms"], "1", "the retention of a topic that takes nothing")
+        check_equal(older.configs("plain")["retention.ms"], "-1", "the retention of a topic that takes nothing")
         check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
         check_equal(values(older, "events"), RECORDS, "the records")
 
