@@ -43,6 +43,8 @@ auto repeated_column(std::string_view name) {
 } // namespace
 
 void csv_reader::set_header(std::string_view header) {
+  is_title_ = header.starts_with('\n');
+  header.remove_prefix(is_title_ ? 1 : 0);
   if (header == header_)
     return;
   header_ = header;
@@ -114,6 +116,8 @@ result<void> csv_reader::read(std::string_view row, schema::json::value& object)
   if (!*layout_)
     return fail(errc::invalid_record, layout_->error().detail);
   const auto& [separator, width, fields, header] = **layout_;
+  if (is_title_ && !header.empty())
+    return {};
   auto cells = split_csv_row(row, separator);
   if (!cells)
     return fail(std::move(cells));

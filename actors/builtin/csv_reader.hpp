@@ -13,9 +13,10 @@ public:
   csv_reader(std::vector<std::string> columns, std::optional<char> separator)
       : columns_(std::move(columns)), separator_(separator) {}
 
-  /// Applies to the next rows. Empty if their file has no header, or they come from elsewhere.
+  /// The value of csv_header_name for the next rows. Empty if their file has no header, or they come from elsewhere.
   void set_header(std::string_view header);
-  /// Adds the fields to an empty object, but none for a header or an empty row. Error: invalid_record.
+  /// Adds the fields to an empty object, but none for a header, a title above it or an empty row. Error:
+  /// invalid_record.
   result<void> read(std::string_view row, schema::json::value& object);
 
 private:
@@ -33,6 +34,7 @@ private:
   std::vector<std::string> columns_;
   std::optional<char> separator_;
   std::string header_;
+  bool is_title_ = false;
   std::optional<result<layout>> layout_; ///< for header_
 };
 

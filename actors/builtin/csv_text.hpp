@@ -10,7 +10,8 @@
 
 namespace troupe::builtin {
 
-/// The record header in which file_source sends the header line of a CSV file with each row.
+/// The record header in which file_source sends the header line of a CSV file with each row. For a title above
+/// that line, the value starts with a line break.
 constexpr std::string_view csv_header_name = "troupe.csv-header";
 /// A file's header must end within this many bytes.
 constexpr std::int64_t csv_header_max_bytes = 16 * 1024;

@@ -124,9 +124,10 @@ log_records read_records(const user_file& file, std::int64_t offset, const recor
   if (data.empty())
     return {.end_offset = offset};
   auto header = find_csv_header(file.read(0, csv_header_max_bytes));
-  if (header && start < header->offset) { // the titles above a header are no rows
+  const auto are_titles = header && start < header->offset;
+  if (are_titles) {
     data.resize(std::min(data.size(), static_cast<std::size_t>(header->offset - start)));
-    header.reset();
+    header->line.insert(0, 1, '\n');
     end = file_end::complete;
   }
   // NUL bytes that are reserved at the end of the file do not fill the buffer.
@@ -134,7 +135,7 @@ log_records read_records(const user_file& file, std::int64_t offset, const recor
                        && (!data.ends_with(unwritten_run) || has_data_from(file, start + std::ssize(data)));
   const auto is_one_long_line = is_full && data.find('\n') == data.npos && data.find(unwritten_run) == data.npos;
   const auto takes_last_line = is_full ? is_one_long_line : end == file_end::complete && !file.is_damaged();
-  record_joiner joiner{starts_record, header ? std::optional{header->separator} : std::nullopt};
+  record_joiner joiner{starts_record, header && !are_titles ? std::optional{header->separator} : std::nullopt};
   const auto lines_end = add_lines(file, data, start, takes_last_line, joiner);
   auto found = joiner.finish(lines_end, is_full ? file_end::growing : end, is_full);
   if (header)

@@ -24,7 +24,7 @@ enum class file_end : std::uint8_t {
 struct log_records {
   std::vector<std::string> values{};
   std::int64_t end_offset = 0;
-  std::string csv_header{}; ///< of their file, if they are that line or follow it
+  std::string csv_header{}; ///< the value for csv_header_name; empty unless their file is a table
   bool awaits_rest = false; ///< a record is held back, because a split line or a quoted cell has not ended
 };
 

@@ -77,7 +77,7 @@ def existing_lines_are_skipped_once():
 def each_csv_file_is_read_by_its_own_header():
     logs = pathlib.Path(process.workdir("exports"))
     append(logs / "a.csv", "sold,note\n1,plain\n")
-    append(logs / "b.csv", 'Note;Shop;Sold\r\n"two\r\nlines";x;2\r\n')
+    append(logs / "b.csv", 'Sales;;\r\nNote;Shop;Sold\r\n"two\r\nlines";x;2\r\n')
     with node.Node(process.workdir("csv"), settings={"file_directories": logs}) as broker:
         (broker.folder / "csv.toml").write_text(READER.format("rows", 'path = "*.csv"') + PARSER)
         broker.run("apply", broker.folder / "csv.toml")

@@ -35,6 +35,7 @@ CAF_TEST(the header of a file names its columns) {
                                     {"day,renamed", "1,90"}}) {
     CAF_CHECK_EQUAL(parsed(declared, row, header), R"({"day":"1","items_sold":"90"})");
     CAF_CHECK_EQUAL(parsed(declared, header, header), "skipped");
+    CAF_CHECK_EQUAL(parsed(declared, "Report,", std::string{'\n'} + header), "skipped");
   }
   CAF_CHECK_EQUAL(parsed(declared, "monday,many", "monday,many"), R"({"day":"monday","items_sold":"many"})");
   CHECK_CONTAINS(parsed(declared, "2,1", "returned,day"), "lacks the column 'items_sold'");
