@@ -71,6 +71,20 @@ def a_stuck_script_shows_its_line_and_is_skipped(bench):
 
 
 @cases.case
+def the_topology_shows_where_a_sink_writes(bench):
+    with WebNode(file_directories=process.workdir("lake")) as node:
+        file = node.folder / "lake.toml"
+        file.write_text(
+            '[[topic]]\nname = "in"\n[[actor]]\nname = "out"\ntype = "file_sink"\ninputs = ["in"]\noptions.directory = "lake<b>"\n'
+        )
+        node.run("apply", file, deadline_s=90)
+        page = bench.open(node.admin_port).go("topology")
+        page.shows("lake<b>", ".vertex.external")
+        page.screenshot("sink")
+        page.call("Page.navigate", url="about:blank")
+
+
+@cases.case
 def an_actor_with_failing_calls_is_not_green(bench):
     url = f"http://127.0.0.1:{process.free_port()}"
     with WebNode(allowed_urls=url) as node:

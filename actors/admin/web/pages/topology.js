@@ -34,6 +34,12 @@ function actorVertex(actor) {
   return vertex("actor", actor.name, `${health} · ${plural(actor.restarts, "restart")}`, `${rate(handledRate(actor))} · lag ${compact(actor.lag)}`, tone);
 }
 
+/** The file, bucket or table that an actor reads or writes. It links to the actor's page. @param {Actor} actor @returns {Vertex} */
+const endpointVertex = actor => ({
+  url: pageUrl("actor", { name: actor.name, part: "endpoint" }), kind: "external", name: actor.endpoint,
+  status: actor.inputs.length > 0 ? "destination" : "origin", detail: actor.type, tone: "plain",
+});
+
 /** The edges that touch a name with `filter` in it. @param {Topology} topology @param {string} filter */
 function flowGraph({ actors, groups, topics }, filter) {
   const byName = new Map(topics.map(topic => [topic.name, topic]));
@@ -59,6 +65,8 @@ function flowGraph({ actors, groups, topics }, filter) {
     for (const input of actor.inputs) connect(topic(input), self, handledRate(actor));
     for (const lookup of actor.tables) connect(topic(lookup), self, null);
     for (const output of actor.outputs) connect(self, topic(output), byName.get(output)?.rates?.records_in);
+    if (actor.endpoint && actor.inputs.length > 0) connect(self, endpointVertex(actor), handledRate(actor));
+    else if (actor.endpoint) connect(endpointVertex(actor), self, null);
     if (actor.dead_letter_topic) connect(self, topic(actor.dead_letter_topic), 0, true);
   }
   for (const group of groups.filter(one => !actors.some(actor => actor.name === one.name))) {
