@@ -190,8 +190,9 @@ def damaged_and_empty_backups():
         target.produce_numbers("expired", [1])
         check_equal([one[1] for one in target.records("expired")], [300], "the offset after an empty backup")
         target.run("topic", "alter", "prices", "-o", "remote.log.copy.disable=true", "--yes")
-        target.produce_numbers("prices", range(30))
         flip_byte(newest, DATA_BYTE)
+        check_equal(target.restore(code=1)["unfinished"], False, "whether the topic still refuses writes")
+        target.produce_numbers("prices", range(30))
         for flags in (("--dry-run",), ()):
             check_contains(target.restore(*flags, code=1)["problems"][0], "to 19 of prices/0")
         check(target.restore("--skip-damaged")["complete"], "the loss cannot be accepted")
