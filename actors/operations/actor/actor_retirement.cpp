@@ -14,6 +14,8 @@ constexpr std::int64_t retirement_poll_ms = 100;
 constexpr std::int64_t retirement_timeout_ms = 600'000;
 /// A single failure may be that of a connection or of a commit.
 constexpr std::uint64_t retirement_attempts = 2;
+/// An instance that fails because its files are on another node gets this long to move there.
+constexpr std::int64_t retirement_move_ms = 5'000;
 
 struct retirement_progress {
   std::set<std::int32_t> retired; ///< instances
@@ -61,6 +63,7 @@ result<void> await_retirement(admin_client& admin, const metadata::actor_definit
   if (!instances)
     return fail(std::move(instances));
   const poll_timer whole{&admin, retirement_timeout_ms};
+  poll_timer failing{&admin, retirement_move_ms};
   for (poll_timer idle{admin};;) {
     auto workers = admin_requests::list_workers(admin);
     if (!workers)
@@ -68,7 +71,9 @@ result<void> await_retirement(admin_client& admin, const metadata::actor_definit
     const auto progress = retirement_in(*workers, actor);
     if (progress.retired.size() >= *instances)
       return {};
-    if (progress.has_failed)
+    if (!progress.has_failed)
+      failing.restart();
+    else if (workers->size() == 1 || failing.has_expired())
       return fail(errc::io_error, progress.last_error);
     if (whole.has_expired())
       return fail(errc::timed_out, "it is still working after ten minutes");

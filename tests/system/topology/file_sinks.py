@@ -132,6 +132,21 @@ def held_lines_are_shown_and_survive_a_restart_and_a_deletion():
 
 
 @cases.case
+def a_deletion_finds_the_node_that_has_the_directory():
+    nodes = cluster.Cluster(process.workdir("lake"), settings=SMALL)
+    for member in nodes.members:
+        member.lines = [f"file_directories = ['{member.folder}']"]
+    nodes.write()
+    with nodes:
+        nodes.run("apply", topology(nodes.folder, "directory = 'lake'", partitions=3), deadline_s=90)
+        nodes.produce("in", (f"{n}|{n}" for n in range(30)), "-k", "|")
+        expect(lambda: len(nodes.command("actor", "list")[0]["nodes"]), 1, "the nodes that run it")
+        await_handled(nodes)
+        nodes.run("actor", "delete", "lake", "--yes", deadline_s=90)
+        check_equal(sorted(values(in_directory(one)) for one in nodes.members), [[], [], list(range(30))], "the lines")
+
+
+@cases.case
 def an_outage_of_the_bucket_only_delays_the_files_and_a_deletion():
     with bucket() as (proxy, options, read), new_node(**options, object_store_timeout_ms=1000) as site:
         proxy.fail()
