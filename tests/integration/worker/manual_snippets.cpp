@@ -169,6 +169,30 @@ caf::behavior biller(caf::event_based_actor* self) {
 
 } // namespace banking
 
+std::map<std::string, std::string> archive;
+
+bool upload(const std::string& name, const std::string& value) {
+  archive[name] = value;
+  return true;
+}
+
+struct archiver {
+  static constexpr bool acts_exactly_once = true;
+  static auto& outbox(troupe::context& in) { return in.store<std::int64_t, std::string>("outbox"); }
+
+  void start(troupe::context& in) { committed(in); } // a crash may have skipped it
+  void operator()(const troupe::message& input, troupe::context& in) {
+    outbox(in).put(in.stored_input().offset(), std::string{input.value()});
+  }
+  void committed(troupe::context& in) {
+    outbox(in).for_each([&](std::int64_t offset, const std::string& value) {
+      if (!upload(in.run_id() + "-" + std::to_string(offset), value)) // a repetition has the same name and bytes
+        throw troupe::outage{"the archive does not respond"};
+      outbox(in).erase(offset);
+    });
+  }
+};
+
 caf::behavior pricer(caf::event_based_actor* self, const caf::actor& prices) {
   return {[self, prices](const troupe::message& item, troupe::context& context) {
     auto done = self->make_response_promise();
@@ -187,6 +211,12 @@ std::string actor_toml(const std::string& name, const std::string& outputs) {
 }
 
 } // namespace
+
+CAF_TEST(an archiver uploads what is committed) {
+  test_handler actor{archiver{}};
+  actor.tell("key", "value");
+  CAF_CHECK(archive.size() == 1 && archive.begin()->second == "value" && actor.keys("outbox").empty());
+}
 
 CAF_TEST(handlers without a cluster) {
   auto wallets = troupe::testing::test_handler::entity<wallet>({.outputs = {"auditor"}});

@@ -1,3 +1,3 @@
 troupe_system_tests(postgres)
-troupe_default_timeouts(postgres/source_crashes)
-troupe_slow(postgres/source_crashes)
+troupe_default_timeouts(postgres/sink_crashes postgres/source_crashes)
+troupe_slow(postgres/sink_crashes postgres/source_crashes)

@@ -87,6 +87,22 @@ def a_replay_keeps_the_key_of_a_record_that_may_have_taken_effect():
 
 
 @cases.case
+def fields_in_the_url_stay_below_its_fixed_part():
+    with Service(lambda request: (200, {}, "ok")) as service, new_node(allowed_urls=f"{service.url}/orders") as site:
+        wide = actor("wide", "http", f"url = '{service.url}/orders{{id}}'", has_letters=False)
+        apply(site, wide + actor("a", "http", f"url = '{service.url}/orders/{{id}}?by={{key}}', method = 'PUT'"))
+        await_error(site, "wide", "outside this node's allowed_urls")
+        site.run("actor", "delete", "wide", "--yes")
+        refused = [json.dumps({"id": name}) for name in ("..", "../admin", "", None)] + ["{}"]
+        site.produce("in", ['{"id":17}', *refused, '{"id":"a/b?c"}'], "--key", "a&b")
+        site.run("actor", "wait", "a")
+        paths = [request.path for request in service.requests]
+        check_equal(paths, ["/orders/17?by=a%26b", "/orders/a%2Fb%3Fc?by=a%26b"], "the requests")
+        check_equal(values(site, "failed"), refused, "the dead letters")
+        check_contains(str(rows(site, "failed")[-1]["headers"]), "'id' is missing or null")
+
+
+@cases.case
 def a_2xx_is_a_success_if_nothing_needs_its_body():
     responses = {"large": (200, {}, "x" * 900_000), "mislabelled": (200, {"Content-Encoding": "gzip"}, "plain")}
     with Service(lambda request: responses[request.body]) as service, new_node(allowed_urls=service.url) as site:

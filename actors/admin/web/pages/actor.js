@@ -108,7 +108,7 @@ const definitionCard = ({ name: group, configs, inputs, outputs }) => card("Defi
 
 /** @param {{name: string}} props */
 export function ActorPage(props) {
-  const poll = usePoll("actor", props, sampleActor);
+  const poll = usePoll("actor", { name: props.name }, sampleActor);
   const actions = poll.data && [
     poll.data.inputs.length > 0 && h(AskAction, { key: "Ask", name: props.name }),
     control(poll.data, poll.data.paused ? "Resume" : "Pause"), control(poll.data, "Restart"),

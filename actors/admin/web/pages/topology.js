@@ -40,6 +40,12 @@ const endpointVertex = actor => ({
   status: actor.inputs.length > 0 ? "destination" : "origin", detail: actor.type, tone: "plain",
 });
 
+/** The database, bucket or file that an actor reads or writes. It leads to the actor's page. @param {Actor} actor @returns {Vertex} */
+const endpointVertex = ({ name: actor, endpoint, inputs }) => ({
+  url: pageUrl("actor", { name: actor, endpoint }), kind: "external", name: endpoint.replace(/^\w+:\/\/(\S*@)?/, ""),
+  status: inputs.length === 0 ? "read" : "written", detail: /^(\w+):\/\//.exec(endpoint)?.[1] ?? "files", tone: "plain",
+});
+
 /** The edges that touch a name with `filter` in it. @param {Topology} topology @param {string} filter */
 function flowGraph({ actors, groups, topics }, filter) {
   const byName = new Map(topics.map(topic => [topic.name, topic]));
@@ -67,6 +73,8 @@ function flowGraph({ actors, groups, topics }, filter) {
     for (const output of actor.outputs) connect(self, topic(output), byName.get(output)?.rates?.records_in);
     if (actor.endpoint && actor.inputs.length > 0) connect(self, endpointVertex(actor), handledRate(actor));
     else if (actor.endpoint) connect(endpointVertex(actor), self, null);
+    if (actor.endpoint && actor.inputs.length === 0) connect(endpointVertex(actor), self, byName.get(actor.outputs[0] ?? "")?.rates?.records_in);
+    else if (actor.endpoint) connect(self, endpointVertex(actor), handledRate(actor));
     if (actor.dead_letter_topic) connect(self, topic(actor.dead_letter_topic), 0, true);
   }
   for (const group of groups.filter(one => !actors.some(actor => actor.name === one.name))) {

@@ -349,6 +349,17 @@ CAF_TEST(records with a schema are summed and a sum that is added later is never
                   "1 {\"count\":1}\n1 {\"count\":2}\n2 {\"count\":1,\"sum\":{\"n\":2}}");
 }
 
+CAF_TEST(a condition tests a header or else the field of that name) {
+  auto actor = started("copy", "where = 'header.db.op=insert or header.n>9'");
+  actor.handle("in", {"header", "text", {{"db.op", "update"}, {"db.op", "insert"}}});
+  actor.handle("in", {"tombstone", std::nullopt, {{"n", "10"}}});
+  actor.handle("in", {"field", R"({"header":{"n":10}})"});
+  actor.handle("in", {"overruled", R"({"header":{"n":10}})", {{"n", "2"}}});
+  actor.handle("in", {"neither", "text"});
+  CAF_CHECK_EQUAL(strings::join(actor.sent("out"), " ", [](const message& one) { return one.key(); }),
+                  "header tombstone field");
+}
+
 CAF_TEST(a node allows only the URLs below those that it lists) {
   config::node_options options;
   CAF_CHECK(!builtin::node_permissions{options}.allows("https://a.test/hooks"));
