@@ -70,7 +70,7 @@ def each_refused_row_is_one_dead_letter(route, version=None):
         report.apply()
         report.send(*records)
         report.check_letters(*bad)
-        for letter, (number, (_, error)) in zip(report.letters(), bad.items()):
+        for letter, (number, (_, error)) in zip(report.letters(), bad.items(), strict=True):
             check_contains(letter["troupe.error"], error)
             origin = [letter[f"troupe.origin.{part}"] for part in ("topic", "partition", "offset")]
             check_equal(origin, ["sales", "0", str(number)], "the origin")
