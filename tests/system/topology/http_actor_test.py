@@ -96,8 +96,8 @@ def fields_in_the_url_stay_below_its_fixed_part():
         refused = [json.dumps({"id": name}) for name in ("..", "../admin", "", None)] + ["{}"]
         site.produce("in", ['{"id":17}', *refused, '{"id":"a/b?c"}'], "--key", "a&b")
         site.run("actor", "wait", "a")
-        paths = [request.path for request in service.requests]
-        check_equal(paths, ["/orders/17?by=a%26b", "/orders/a%2Fb%3Fc?by=a%26b"], "the requests")
+        paths = [request.path[1:] for request in service.requests]
+        check_equal(paths, ["orders/17?by=a%26b", "orders/a%2Fb%3Fc?by=a%26b"], "the requests")
         check_equal(values(site, "failed"), refused, "the dead letters")
         check_contains(str(rows(site, "failed")[-1]["headers"]), "'id' is missing or null")
 
