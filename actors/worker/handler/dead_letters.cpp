@@ -11,6 +11,7 @@
 #include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
+#include <troupe/handler.hpp>
 #include <troupe/task.hpp>
 
 #include <spdlog/spdlog.h>
@@ -82,8 +83,13 @@ void require_failed_topic(const call_settings& settings) {
   const auto* stored = catalog ? catalog->image->find_topic(topic) : nullptr;
   if (stored != nullptr && metadata::is_owned(*stored))
     return;
-  if (const auto obstacle = settings.failed_topic->obstacle(catalog != nullptr))
-    throw retry_later{"a late record waits for topic '" + topic + "': " + *obstacle};
+  const auto obstacle = settings.failed_topic->obstacle(catalog != nullptr);
+  if (!obstacle)
+    return;
+  const auto why = "a late record waits for topic '" + topic + "': " + *obstacle;
+  if (*obstacle == failed_topic_access::being_created)
+    throw outage{why};
+  throw needs_operator{why};
 }
 
 dead_letter letter_of(const call_state& state, const message& input) {

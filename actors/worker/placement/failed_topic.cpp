@@ -37,7 +37,7 @@ bool failed_topic::claim() {
   if (claims_.check(catalog->image, metadata::topic_role::failed))
     access_->set(std::nullopt);
   else
-    access_->set(claims_.obstacle() == errc::none ? "its owner is being checked" : claims_.obstacle().detail);
+    access_->set(claims_.obstacle() == errc::none ? failed_topic_access::being_created : claims_.obstacle().detail);
   return true;
 }
 

@@ -91,7 +91,7 @@ CAF_TEST(a topic of that name is adopted only if it has never had a record) {
   foreign.advance(15s);
   CAF_CHECK_EQUAL(foreign.values("windows-failed"), lines{"of a user"});
   CAF_CHECK(std::ranges::any_of(foreign.instances("windows"), [](const auto& one) {
-    return one.last_error.find("troupe actor adopt windows windows-failed") != std::string::npos;
+    return one.needs_operator && one.last_error.find("troupe actor adopt windows windows-failed") != std::string::npos;
   }));
   CAF_REQUIRE(foreign.admin.delete_topic("windows-failed"));
   foreign.advance(40s);
