@@ -2,7 +2,8 @@
 
 import json
 
-from report import Cases, check, check_contains, check_equal, expect, main
+import process
+from report import Cases, check_contains, check_equal, expect, main
 from sink_report import LOG, SALES, Report, sale
 
 cases = Cases("sink-rows")
@@ -89,6 +90,22 @@ def columns_take_fields_keys_headers_and_positions(version=None):
 
 
 @cases.case
+def keys_and_values_may_have_a_schema():
+    schema = "CREATE TABLE sales (product text PRIMARY KEY, price int)" + GRANT
+    value = {"type": "record", "name": "Sale", "fields": [{"name": "price", "type": "int"}]}
+    with Report(schema, settings={"schema_registry_listener": f'"127.0.0.1:{process.free_port()}"'}) as report:
+        report.apply()
+        for subject, content in {"sales-key": {"type": "string"}, "sales-value": value}.items():
+            (report.folder / "schema.avsc").write_text(json.dumps(content))
+            report.run("schema", "register", subject, report.folder / "schema.avsc")
+        lines = ['"tea";{"price":2}', '"milk";{"price":3}', '"tea";']
+        encoded = ["--key-schema", "sales-key", "--schema", "sales-value"]
+        report.nodes.produce("sales", lines, "-k", ";", "--empty-is-null", *encoded)
+        report.check_letters()
+        report.expect_rows("milk|3")
+
+
+@cases.case
 def append_keeps_the_order_and_skips_tombstones(version=None):
     schema = "CREATE TABLE sales (number int GENERATED ALWAYS AS IDENTITY, id int, price numeric DEFAULT 9)"
     with Report(schema + "; GRANT INSERT ON sales TO troupe", version=version) as report:
@@ -136,7 +153,19 @@ def instances_start_together_and_more_partitions_need_no_rescale():
         report.apply(partitions=6)
         report.send(*map(sale, range(50, 100)))
         report.expect_ids(range(100))
-        check(report.sql("SELECT count(DISTINCT run) FROM troupe_positions") == "6", "each instance has a row")
+        check_equal(report.sql("SELECT count(*) FROM troupe_positions"), "6", "the rows of the instances")
+
+
+@cases.case
+def a_renamed_sink_continues():
+    with Report(LOG) as report:
+        report.apply(mode="append")
+        report.send(sale(1))
+        report.catch_up()
+        report.apply({"name": "bi", "renamed_from": "report"}, mode="append")
+        report.send(sale(2))
+        report.expect_ids([1, 2])
+        report.expect_rows("bi", query="SELECT actor FROM troupe_positions")
 
 
 if __name__ == "__main__":

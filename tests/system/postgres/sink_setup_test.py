@@ -4,6 +4,7 @@ import json
 import re
 
 import admin_http
+import commands
 import console_api
 import postgres
 from report import Cases, check, check_contains, check_equal, expect, main
@@ -31,7 +32,7 @@ def a_wrong_option_fails_the_check():
         ({"mode": "queue"}, {}, "cannot be a queue"),
         ({"outputs": ["refused"]}, {}, "takes no outputs"),
     ]:
-        check_contains(report.run("config", "check", report.write(actor, **options), code=None).text, message)
+        check_contains(commands.troupe("config", "check", report.write(actor, **options), code=None).text, message)
 
 
 @cases.case
@@ -39,8 +40,8 @@ def plans_listings_and_the_console_show_the_table_and_no_password():
     with Report() as report:
         file = report.write()
         plan = report.run("plan", file, code=None).text
-        check_contains(plan, "postgres_sink", "exactly-once")
-        graph = report.run("topology", "draw", file).text
+        check_contains(plan, "type: postgres_sink", "options.table: sales")
+        graph = commands.troupe("topology", "draw", file).text
         check_contains(graph, "postgres_sink to postgresql://", "/shop sales")
         report.apply()
         report.send(sale(1), sale(2, -1))
