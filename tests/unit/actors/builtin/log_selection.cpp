@@ -107,7 +107,9 @@ CAF_TEST(an excluded file is not read and continues when it is included again) {
   pattern = "*";
   for (const auto* name : {"app.log", "debug.log"})
     append(name, "1\n");
-  CAF_CHECK_EQUAL(run() + records.extract("debug.log").mapped(), "1|1|");
+  CAF_CHECK_EQUAL(run(), "1|");
+  CAF_CHECK_EQUAL(records["debug.log"], "1|");
+  records.clear();
   exclusions = {"debug.log"};
   follower.reset();
   for (const auto* name : {"app.log", "debug.log"})
