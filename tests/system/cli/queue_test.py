@@ -211,7 +211,9 @@ def a_queue_actor_is_applied_scaled_and_pruned(broker):
             site.run("apply", file)
             process.wait_until(lambda count=count: status() == ("running", 0, count), 30, f"{count} instances", 0.1)
         check_equal(sorted(sink.read_text().split()), list("01234"), "the lines")
-        check("actor a (file_sink, queue, 2 instances)" in troupe("topology", "draw", file).out, "the drawing")
+        check(
+            f"actor a (file_sink to {sink}, queue, 2 instances)" in troupe("topology", "draw", file).out, "the drawing"
+        )
         site.run("actor", "pause", "a")
         process.wait_until(lambda: status()[0] == "paused", 30, "the pause", 0.1)
         site.run("produce", "in", input=b"5\n6\n")

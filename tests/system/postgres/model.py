@@ -258,9 +258,11 @@ class Run:
     def check_topic(self, records):
         changes, by_key = self.rows.changes_by_row(), collections.defaultdict(list)
         for record in records:
+            if record["key"] not in by_key:
+                operation = {one["key"]: one["value"] for one in record["headers"]}["postgres.op"]
+                check(operation in ("snapshot", "insert"), f"the key {record['key']} begins with an {operation}")
             by_key[record["key"]].append(record["value"] and parse(record["value"]))
         for key, values in by_key.items():
-            check(values[0], f"the key {key} begins with a tombstone")
             wanted = changes.pop(values[0]["n"])
             check_equal([value and value["version"] for value in values], wanted[-len(values) :], f"changes of {key}")
         check_equal([n for n, versions in changes.items() if versions[-1]], [], "rows without a record")

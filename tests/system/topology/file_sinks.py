@@ -117,7 +117,8 @@ def held_lines_are_shown_and_survive_a_restart_and_a_deletion():
                 return response.read().decode()
 
         file = topology(site.folder, "directory = 'lake', columns = {value = 'n'}", "dead_letter_topic = 'failed'")
-        check_contains(site.run("apply", file, deadline_s=90).text, "1000")
+        site.run("apply", file, deadline_s=90)
+        check_equal(site.command("actor", "describe", "lake")[0]["configs"]["commit.interval.ms"], "1000", "default")
         site.produce("in", ['{"n":1}', "no JSON", '{"n":2}'])
         await_handled(site)
         check_equal((site.values("failed"), in_directory(site)), (["no JSON"], []), "before the roll")

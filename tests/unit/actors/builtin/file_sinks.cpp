@@ -92,7 +92,8 @@ struct fixture {
     definition.options = std::move(options);
     if (!definition.options.contains("url"))
       definition.options.try_emplace("directory", "lake");
-    return testing::test_handler{builtin::file_sink_type(builtin::node_permissions{node}), definition};
+    const auto type = builtin::file_sink_type(builtin::node_permissions{node});
+    return testing::test_handler{type.for_options(definition.options), definition};
   }
 
   std::string only_file() const {
