@@ -1,5 +1,7 @@
 """A restore is recorded in the metadata, so it races neither with a starting node nor with its own interruption."""
 
+import json
+
 import process
 import report
 from backups import DATA_BYTE, StoreCluster, flip_byte, new_store
@@ -32,7 +34,7 @@ def await_actors(brokers, state, *names):
 
 def total(brokers, name):
     brokers.run("actor", "wait", name)
-    return brokers.json("actor", "get", name, "all")["value"]["count"]
+    return json.loads(brokers.json("actor", "get", name, "all")["value"])["count"]
 
 
 def lost_cluster(*names):
