@@ -100,7 +100,7 @@ interface Instance {
 interface Actor {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
   inputs: string[]; outputs: string[]; tables: string[]; dead_letter_topic: string; configs: Fields; instances: Instance[];
-  endpoint: string; is_queue: boolean; endpoint: string; windows_show_results: boolean; problems: string[]; warnings: string[]; letters_to_replay?: number | null;
+  is_queue: boolean; endpoint: string; windows_show_results: boolean; problems: string[]; warnings: string[]; letters_to_replay?: number | null;
   standbys: { standby_of: number; node: string; state: string; last_error: string }[];
 }
 interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_names: Fields; errors: string[]; omitted: number }

@@ -124,7 +124,7 @@ def held_lines_are_shown_and_survive_a_restart_and_a_deletion():
         check_equal((site.values("failed"), in_directory(site)), (["no JSON"], []), "before the roll")
         expect(lambda: 'name="open_bytes"' in admin("metrics"), True, "the metric")
         check_contains(site.run("actor", "describe", "lake").out, "open_bytes")
-        check_equal(json.loads(admin("api/topology"))["actors"][0]["endpoint"], "lake", "the console's topology")
+        check_equal(json.loads(admin("v2/topology"))["actors"][0]["endpoint"], "lake", "the console's topology")
         check_contains(site.run("plan", topology(site.folder, "path = 'log'")).text, "abandons the lines")
         site.kill()
         site.start()

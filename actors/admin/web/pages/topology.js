@@ -34,12 +34,6 @@ function actorVertex(actor) {
   return vertex("actor", actor.name, `${health} · ${plural(actor.restarts, "restart")}`, `${rate(handledRate(actor))} · lag ${compact(actor.lag)}`, tone);
 }
 
-/** The file, bucket or table that an actor reads or writes. It links to the actor's page. @param {Actor} actor @returns {Vertex} */
-const endpointVertex = actor => ({
-  url: pageUrl("actor", { name: actor.name, part: "endpoint" }), kind: "external", name: actor.endpoint,
-  status: actor.inputs.length > 0 ? "destination" : "origin", detail: actor.type, tone: "plain",
-});
-
 /** The database, bucket or file that an actor reads or writes. It leads to the actor's page. @param {Actor} actor @returns {Vertex} */
 const endpointVertex = ({ name: actor, endpoint, inputs }) => ({
   url: pageUrl("actor", { name: actor, endpoint }), kind: "external", name: endpoint.replace(/^\w+:\/\/(\S*@)?/, ""),
@@ -71,8 +65,6 @@ function flowGraph({ actors, groups, topics }, filter) {
     for (const input of actor.inputs) connect(topic(input), self, handledRate(actor));
     for (const lookup of actor.tables) connect(topic(lookup), self, null);
     for (const output of actor.outputs) connect(self, topic(output), byName.get(output)?.rates?.records_in);
-    if (actor.endpoint && actor.inputs.length > 0) connect(self, endpointVertex(actor), handledRate(actor));
-    else if (actor.endpoint) connect(endpointVertex(actor), self, null);
     if (actor.endpoint && actor.inputs.length === 0) connect(endpointVertex(actor), self, byName.get(actor.outputs[0] ?? "")?.rates?.records_in);
     else if (actor.endpoint) connect(self, endpointVertex(actor), handledRate(actor));
     if (actor.dead_letter_topic) connect(self, topic(actor.dead_letter_topic), 0, true);
