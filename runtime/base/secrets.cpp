@@ -36,6 +36,12 @@ std::size_t url_user_end(std::string_view rest) {
   return is_port ? rest.npos : rest.rfind('@');
 }
 
+/// Elsewhere a lone user is often a token. Here it is a role, which allowed_urls and the remedies of errors name.
+bool is_database_role(std::string_view before_separator, std::string_view user) {
+  const auto is_postgres = before_separator.ends_with("postgresql") || before_separator.ends_with("postgres");
+  return is_postgres && user.find(':') == user.npos;
+}
+
 } // namespace
 
 std::string without_credentials(std::string text) {
@@ -45,7 +51,8 @@ std::string without_credentials(std::string text) {
     const auto begin = at + scheme_separator.size();
     const auto size = url_rest_size(text, at);
     auto rest = text.substr(begin, size);
-    if (const auto user_end = url_user_end(rest); user_end != rest.npos)
+    const auto user_end = url_user_end(rest);
+    if (user_end != rest.npos && !is_database_role(std::string_view{text}.substr(0, at), rest.substr(0, user_end)))
       rest.replace(0, user_end, hidden_text);
     if (const auto query = rest.find('?'); query != rest.npos && query + 1 < rest.size())
       rest.replace(query + 1, rest.npos, hidden_text);

@@ -65,7 +65,8 @@ def nodes_die_and_freeze_during_the_copy_and_the_stream():
 @cases.case
 def a_transaction_of_a_million_rows_flows_in_bounded_memory():
     rows = 1_000_000
-    with Shop(ORDERS + "ALTER TABLE orders ADD product varchar(20), ADD at timestamptz DEFAULT now()") as shop:
+    schema = ORDERS + "ALTER TABLE orders ADD product varchar(20), ADD at timestamptz DEFAULT now()"
+    with Shop(schema, settings={"cache_bytes": 8 << 20}) as shop:
         shop.start()
         pid = shop.nodes.members[0].pid
         memory, cpu_s = process.rss_bytes(pid, "VmHWM"), process.cpu_seconds(pid)

@@ -196,9 +196,9 @@ def a_pause_holds_wal_a_rename_moves_the_slot_and_a_deletion_drops_it(version=No
         shop.database.start()
         check_contains(shop.run("actor", "delete", "store", "--yes").text, "drops its replication slot")
         check_equal(shop.slots(), [], "the slots")
-        shop.start()
+        shop.start(actor={"name": "third"})
         shop.database.stop()
-        shop.run("actor", "delete", "shop", "--yes", "--force")
+        shop.run("actor", "delete", "third", "--yes", "--force")
         check_equal(shop.nodes.command("actor", "list"), [], "the actors")
 
 

@@ -146,7 +146,7 @@ def it_runs_with_granted_acls_and_no_listing_has_the_password():
         shop.start(actor=actor)
         shop.expect("snapshot 1")
         member = shop.nodes.members[0]
-        listings.append(member.tool("config", "check", file).text)
+        listings.append(member.tool("topology", "draw", file).text)
         check_contains(listings[-1], shop.database.url())
         listings.append(json.dumps(console_api.Console(member.admin_port)("topology")))
         check_contains(listings[-1], f'"endpoint": "{shop.database.url()} troupe"')
@@ -158,7 +158,8 @@ def it_runs_with_granted_acls_and_no_listing_has_the_password():
         expect(lambda: [gauge for gauge in gauges if gauge not in metrics()], [], "the missing gauges")
         listings += [shop.run("actor", "describe", "shop").text, shop.status().text, metrics(), member.log_text()]
         check("s3cret" in postgres.PASSWORD and "s3cret" not in "".join(listings), "a listing has the password")
-        shop.run("actor", "delete", "shop", "--delete-state", "--yes")
+        file.write_text('[[topic]]\nname = "orders"\n')
+        check_contains(shop.run("apply", file, "--prune", "--yes").text, "drops its replication slot")
         check_equal(shop.slots(), [], "the slots")
 
 

@@ -20,6 +20,7 @@ CAF_TEST(the user and the query of a URL are masked under any name) {
   const std::pair<std::string, std::string> cases[] = {
       {"https://host/hook?token=a&b=c'd#e", "https://host/hook?(hidden)"},
       {"https://ada:p@ss@host:8443/a@b", "https://(hidden)@host:8443/a@b"},
+      {"postgresql://ada@db/shop?password=x", "postgresql://ada@db/shop?(hidden)"},
       {"postgres://ada:pa/s?s@db/shop", "postgres://(hidden)@db/shop"},
       {"jdbc:mysql://db/shop?password=a", "jdbc:mysql://db/shop?(hidden)"},
       {"http://a:b@one:1,http://c:d@two:2", "http://(hidden)@one:1,http://(hidden)@two:2"},
