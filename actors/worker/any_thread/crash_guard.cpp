@@ -6,6 +6,7 @@
 #include <troupe/check.hpp>
 
 #include <atomic>
+#include <csetjmp>
 #include <csignal>
 #include <mutex>
 #include <set>
@@ -49,8 +50,8 @@ namespace {
 
 constexpr std::size_t signal_stack_bytes = 64 * limits::kib;
 constexpr int crash_poll_ms = 10;
-/// on_fatal_signal(), and the code to which the kernel lets it return.
-constexpr int signal_handler_calls = 2;
+/// capture_trace(), on_fatal_signal(), and the code to which the kernel lets that return.
+constexpr int signal_handler_calls = 3;
 
 thread_local crash_guard::thread_state* guarded_thread = nullptr;
 std::atomic<crash_guard::thread_state*> crashed_threads{nullptr};
@@ -58,8 +59,31 @@ std::atomic<int> unrecorded_crashes{0};
 std::atomic<int> actor_guards{0};
 sem_t crash_posted;
 
+/// Set while this thread unwinds its stack in a signal handler.
+thread_local sigjmp_buf* unwinding_escape = nullptr;
+
+/// The unwinder itself faults on a corrupt stack, or after a jump to a wild address. That must only end the trace,
+/// because the crash is not committed yet.
+[[gnu::noinline]] void capture_trace(stack_trace& trace) {
+  sigjmp_buf escape;
+  sigset_t faults;
+  sigset_t blocked;
+  ::sigemptyset(&faults);
+  ::sigaddset(&faults, SIGSEGV);
+  ::sigaddset(&faults, SIGBUS);
+  ::pthread_sigmask(SIG_UNBLOCK, &faults, &blocked);
+  if (sigsetjmp(escape, 0) == 0) {
+    unwinding_escape = &escape;
+    trace.capture(signal_handler_calls);
+  }
+  unwinding_escape = nullptr;
+  ::pthread_sigmask(SIG_SETMASK, &blocked, nullptr);
+}
+
 /// Async-signal-safe.
 void on_fatal_signal(int signal, siginfo_t* info, void*) {
+  if (unwinding_escape != nullptr)
+    ::siglongjmp(*unwinding_escape, 1);
   auto is_own = info->si_code > 0 || info->si_pid == ::getpid(); // not sent by another process
   crash_guard::thread_state worker{.on_crash = {}, .job = actor_guards > 0 ? running_job() : nullptr};
   auto* thread = guarded_thread;
@@ -67,7 +91,7 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
     thread = &worker;
   if (thread != nullptr && is_own) {
     thread->caught.signal = signal;
-    thread->trace.capture(signal_handler_calls);
+    capture_trace(thread->trace);
     ++unrecorded_crashes;
     thread->next_crashed = crashed_threads.load();
     while (!crashed_threads.compare_exchange_weak(thread->next_crashed, thread)) {

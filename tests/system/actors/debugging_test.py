@@ -74,6 +74,14 @@ def a_crash_in_try_names_the_line_and_the_calls():
 
 
 @cases.case
+def a_broken_stack_does_not_hide_the_record():
+    for value, calls in ("overflow", "#40 recurse(int)"), ("jump", "stack trace of the thread that got signal 11"):
+        done = try_sample(TOPOLOGY.format("fragile"), [f"x:{value}"], code=-signal.SIGSEGV)
+        check(re.search(r"crashed the process with signal 11 at \S*sample:1", done.err), done.err)
+        check_contains(done.err, calls)
+
+
+@cases.case
 def a_crash_on_a_node_names_the_record_and_the_calls():
     for kind in ("fragile", "fragile_actor"):
         with Application(process.workdir(kind), UNRULY, 1, peers=False) as app:

@@ -7,10 +7,16 @@
 
 #include <unistd.h>
 
+int recurse(int depth) { return depth < 0 ? 0 : recurse(depth + 1) + 1; }
+
 /// Ends the process with a signal that it can catch.
 void crash_on_request(const troupe::message& input) {
   if (input.value() == "boom")
     std::abort();
+  if (input.value() == "overflow")
+    recurse(0);
+  if (void (*volatile wild)() = nullptr; input.value() == "jump")
+    wild();
 }
 
 /// Crashes in a continuation, on one of the scheduler's threads.
