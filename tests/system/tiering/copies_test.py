@@ -274,7 +274,11 @@ def a_recovery_takes_only_additions_unless_it_is_told_more():
 @cases.case
 def the_store_brings_configs_partitions_and_the_offsets_that_have_records():
     with StoreCluster(new_store()) as brokers:
-        topics = [brokers.add_topic("events", TIERED), brokers.add_topic("plain"), brokers.add_topic("kept", TIERED)]
+        topics = [
+            brokers.add_topic("events", TIERED),
+            brokers.add_topic("plain", WITHOUT_BACKUP),
+            brokers.add_topic("kept", TIERED),
+        ]
         for first in (0, 10):
             older = copy_disk(brokers) if first else None
             topics += [brokers.add_topic("later", TIERED)] if first else []
@@ -298,7 +302,7 @@ def the_store_brings_configs_partitions_and_the_offsets_that_have_records():
 @cases.case
 def an_attachment_that_fails_half_way_continues_and_no_group_skips_records():
     with StoreCluster(new_store()) as brokers:
-        brokers.add_topic("plain")
+        brokers.add_topic("plain", WITHOUT_BACKUP)
         for first in (0, 10):
             older = copy_disk(brokers) if first else None
             brokers.produce_numbers("plain", range(first, first + 10))
