@@ -55,6 +55,12 @@ std::vector<std::string> sorted_lines(const fs::path& folder) {
   return lines;
 }
 
+/// A test_handler commits only at the end of advance(), and files are written after a commit.
+void pass_time(testing::test_handler& out, std::chrono::milliseconds time) {
+  out.advance(time - 100ms);
+  out.advance(100ms);
+}
+
 template <class Action>
 std::string error_of(Action action) {
   try {
@@ -156,7 +162,7 @@ CAF_TEST(a line has the record and embeds only JSON) {
   out.handle("in", {.key = R"({"id":1})", .timestamp = noon_ms});
   out.handle("in", {.value = "", .timestamp = noon_ms});
   out.handle("in", {.key = "\xFF", .value = "\xC3(", .timestamp = noon_ms});
-  out.advance(6min);
+  pass_time(out, 6min);
   auto line = [](int offset, const std::string& rest) {
     return R"({"topic":"in","partition":0,"offset":)" + std::to_string(offset) + R"(,"timestamp":1769860800000,)" + rest
            + "}\n";
@@ -171,7 +177,7 @@ CAF_TEST(columns take fields of the key and the value and a bad record leaves no
   auto out = sink({{"columns.product", "key.name"}, {"columns.total", "sum.price"}, {"folders", "Day"}});
   out.handle("in", {.key = R"({"name":"tea"})", .value = R"({"sum":{"price":7.0}})", .timestamp = noon_ms});
   CHECK_CONTAINS(error_of([&] { out.handle("in", {.key = "{}", .value = "no JSON"}); }), "sum.price");
-  out.advance(6min);
+  pass_time(out, 6min);
   CAF_CHECK_EQUAL(only_file(), "{\"product\":\"tea\",\"total\":7.0}\n");
   CAF_CHECK(rolled_files(lake).begin()->first.starts_with("utc_date=2026-01-31/out-0-"));
 }
@@ -179,12 +185,12 @@ CAF_TEST(columns take fields of the key and the value and a bad record leaves no
 CAF_TEST(files roll by the clock and a late record joins a new file in its old folder) {
   auto out = sink({{"columns.n", "value"}});
   out.handle("in", {.value = "1", .timestamp = noon_ms});
-  out.advance(4min);
+  pass_time(out, 4min);
   out.restart();
   out.handle("in", {.value = "2", .timestamp = noon_ms + hour_ms});
-  out.advance(59s);
+  pass_time(out, 59s);
   CAF_CHECK(rolled_files(lake).empty());
-  out.advance(2s);
+  pass_time(out, 2s);
   const auto first = rolled_files(lake);
   CAF_REQUIRE_EQUAL(first.size(), 2u);
   CAF_CHECK(RE2::FullMatch(first.begin()->first,
@@ -192,9 +198,9 @@ CAF_TEST(files roll by the clock and a late record joins a new file in its old f
 
   out.handle("in", {.value = "3", .timestamp = noon_ms + hour_ms});
   out.handle("in", {.value = "4", .timestamp = noon_ms + hour_ms - 1});
-  out.advance(4min);
+  pass_time(out, 4min);
   CAF_CHECK(rolled_files(lake) == first);
-  out.advance(2min);
+  pass_time(out, 2min);
   const auto contents = strings::join(rolled_files(lake), "|", [](const auto& file) { return file.second; });
   CAF_CHECK_EQUAL(contents, "{\"n\":1}\n|{\"n\":4}\n|{\"n\":2}\n|{\"n\":3}\n");
   CAF_CHECK(out.keys("parts").empty() && out.keys("seals").empty());
@@ -247,7 +253,7 @@ CAF_TEST(a restore of either side stops the sink) {
   auto out = sink();
   for (int roll = 0; roll < 2; ++roll) {
     out.handle("in", {.value = "1", .timestamp = noon_ms});
-    out.advance(6min);
+    pass_time(out, 6min);
   }
   CAF_CHECK_EQUAL(unpacked(marker()), "2\n");
   std::ofstream{marker()} << "3\n";
@@ -264,7 +270,7 @@ CAF_TEST(nothing is written below a mount point that has lost its file system) {
   auto out = sink();
   out.handle("in", {.value = "1"});
   fs::rename(lake, root / "unmounted");
-  CHECK_CONTAINS(error_of([&] { out.advance(6min); }), "does not see the earlier files");
+  CHECK_CONTAINS(error_of([&] { pass_time(out, 6min); }), "does not see the earlier files");
   CAF_CHECK(!fs::exists(lake));
 }
 
