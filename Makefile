@@ -169,7 +169,7 @@ postgres: ## test the PostgreSQL actors with Debian's server, a newer one (with 
 	@$(install) test
 	@$(call programs,troupe)
 	@$(if $(filter debian,$(postgres_parts)),ctest --preset release -j $(JOBS) -R '^(postgres/|manual/postgres_guide)')
-	@$(if $(filter newer,$(postgres_parts)),for script in tests/system/postgres/*newer.py; do PYTHONPATH=tests/support python3 -B "$$script"; done)
+	@$(if $(filter newer,$(postgres_parts)),PYTHONPATH=tests/support python3 -B tests/system/postgres/newer.py)
 	@$(if $(filter model,$(postgres_parts)),PYTHONPATH=tests/support python3 -B tests/system/postgres/model.py $(MODEL_SEEDS) --jobs $(TEST_JOBS))
 
 ecosystem: build ## test MirrorMaker 2, Kafka Connect, Debezium, Kafka Streams and Spring Kafka; compare Avro with its Java library

@@ -60,7 +60,8 @@ struct scripted {
     using enum step_kind;
     step = std::move(run.step);
     const std::map<step_kind, std::string> names{
-        {start, "start"}, {assignment, "assignment"}, {timers, "timers"}, {flush, "flush"}, {stop, "stop"}};
+        {start, "start"}, {assignment, "assignment"},          {timers, "timers"},
+        {flush, "flush"}, {step_kind::committed, "committed"}, {stop, "stop"}};
     return step.cursor ? "records " + std::to_string(step.cursor->position().next.value())
                        : names.at(step.request.what);
   }
@@ -144,6 +145,28 @@ CAF_TEST(a commit interrupts the step and waits for the flush and the writes) {
   CAF_CHECK_EQUAL(run.effects(), "commit 3");
   CAF_CHECK_EQUAL(run.receives(5, 1), "");
   CAF_CHECK_EQUAL(run.committed(), "records 3");
+}
+
+CAF_TEST(each start of a handler that acts exactly once follows a commit of which it is not told) {
+  auto settings = step_settings_for(false);
+  settings.commits_before_start = true;
+  scripted<stream_machine> run{settings, stream_settings{}};
+  CAF_CHECK_EQUAL(run.effects(), "commit");
+  CAF_CHECK_EQUAL(run.committed(), "start");
+  run.step.result.failure = {.error = "down", .is_outage = true};
+  CAF_CHECK_EQUAL(run.returns(), "replace");
+  run.seen.has_handler = true;
+  CAF_CHECK_EQUAL(run.effects(), "commit");
+  CAF_CHECK_EQUAL(run.committed(), "start");
+  run.step.result.has_committed = true;
+  CAF_CHECK_EQUAL(run.returns(), "");
+  run.machine.add_batch(step_batch(0, 1), 0);
+  CAF_CHECK_EQUAL(run.effects(), "records 0");
+  run.step.result.needs_commit = true;
+  CAF_CHECK_EQUAL(run.returns(1), "commit 1");
+  run.machine.add_batch(step_batch(1, 1), 1);
+  CAF_CHECK_EQUAL(run.committed(), "committed");
+  CAF_CHECK_EQUAL(run.returns(), "records 1");
 }
 
 CAF_TEST(replies share a commit with the records that have arrived) {
