@@ -4,6 +4,7 @@ import process
 import report
 import transaction_wire
 from backups import TIERED, WITHOUT_BACKUP, StoreCluster, new_store
+from commands import troupe
 from report import check, check_contains, check_equal
 
 LEVELS = ("read_uncommitted", "read_committed")
@@ -36,7 +37,7 @@ def a_topic_with_the_default_configs_comes_back_as_it_was():
         target.run("topic", "alter", "orders", "-o", "cleanup.policy=compact", "--yes")
         target.produce_numbers("orders", range(10))
         target.await_backup("orders")
-        target.run("tier", "verify", "--from", target.url, "--full")
+        troupe("tier", "verify", "--from", target.url, "--full")
 
 
 @cases.case

@@ -133,7 +133,7 @@ def the_web_shop_comes_back_whole_with_its_unchanged_file(_, server):
 
     def await_status(name, status):
         process.wait_until(
-            lambda: shop.web.get(f"/actors/orders/{name}").json["status"] == status, 90, status, step_s=0.1
+            lambda: shop.web.get(f"/actors/orders/{name}").json.get("status") == status, 90, status, step_s=0.1
         )
 
     def contents():
@@ -151,7 +151,7 @@ def the_web_shop_comes_back_whole_with_its_unchanged_file(_, server):
             await_status("first", "shipped")
             shop.run("actor", "wait", deadline_s=90)
         order("waiting", "cake")
-        shop.run("actor", "wait", "orders", deadline_s=90)
+        await_status("waiting", "placed")
         expected = contents()
         check(all(expected[0].values()), f"a topic has no records: {expected[0]}")
         process.wait_until(is_uploaded, 30, "the uploads", step_s=0.1)
@@ -167,8 +167,9 @@ def the_web_shop_comes_back_whole_with_its_unchanged_file(_, server):
         shop.start()
         restored = shop.run("restore", "--config", shop.file, "--yes", env=env, deadline_s=180)
         check_contains(restored.out, "The restore is complete")
-        check_contains(shop.run("plan", shop.file, env=env).text, "No changes")
-        shop.run("actor", "wait", "orders", deadline_s=90)
+        # Only the node differs from the file, by its port and its store.
+        check_contains(shop.run("plan", shop.file).text, "restart node n1", "Changes: 1\n")
+        await_status("waiting", "placed")
         check_equal(contents(), expected, "the records and the orders")
         with shop.service(shop.folder / "pricing.py", shop.pages.port):
             await_status("waiting", "shipped")
