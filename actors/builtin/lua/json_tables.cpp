@@ -69,7 +69,8 @@ bool push_decimal(lua_State* vm, const std::string& digits, double nearest) {
     return true;
   }
   lua_pushnumber(vm, *number);
-  return shortest == digits;
+  // If the nearest double stands for another decimal, the field must not write these digits when it is assigned that.
+  return shortest == digits || *number != nearest;
 }
 
 /// Likewise.
