@@ -56,8 +56,6 @@ result<void> restore_holding::begin(const std::set<std::string>& entries) {
     return {};
   held_ = entries;
   held_.merge(std::set{overview->restores[command_]});
-  for (const auto& [command, earlier] : overview->restores)
-    std::ranges::set_intersection(earlier, held_, std::inserter(held_before_, held_before_.end()));
   if (entries.empty())
     return {};
   return admin_requests::alter_restore_holds(admin_, command_, entries, {}).and_then([this] {

@@ -19,8 +19,6 @@ public:
   result<void> await_brokers() const;
   /// Releases what the command holds, also from earlier runs, except for `unfinished`, which it holds from now on.
   result<void> end(const std::set<std::string>& unfinished);
-  /// For a run that has changed no topic: releases only what no earlier run has held.
-  result<void> cancel() { return end(held_before_); }
 
 private:
   admin_client& admin_;
@@ -29,7 +27,6 @@ private:
   progress_sink& shown_;
   bool is_recorded_ = false;
   std::set<std::string> held_{};
-  std::set<std::string> held_before_{}; ///< those of `held_` that any command had held
 };
 
 struct abandonment_plan {

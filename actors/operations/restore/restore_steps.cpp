@@ -87,13 +87,11 @@ public:
   restore_run(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms, progress_sink& shown)
       : admin_(admin), plan_(plan), timeout_ms_(stall_timeout_ms), shown_(shown) {}
 
-  /// Every step but the copies. Returns the topics that serve clients. After an early return, the holds stay.
+  /// Every step but the copies. Returns the topics that serve clients. After an early return, the holds stay: a
+  /// producer that has been waiting would otherwise write to an unused topic, which no later run could replace.
   serving_topics carry_out() {
-    outcome.is_unfinished = true;
-    if (!prepare()) {
-      outcome.is_unfinished = !holding_.cancel();
+    if (!prepare())
       return {};
-    }
     const auto restored = create_restored_topics(admin_, plan_, false, shown_, outcome);
     // A broker with older metadata would take the name of a topic for the one that it has replaced.
     if (!restored || !succeeds("the offsets are not restored", holding_.await_brokers()))
@@ -119,7 +117,9 @@ public:
 
 private:
   bool prepare() {
-    if (!succeeds("nothing is restored", holding_.begin(entries_to_hold(plan_))))
+    const auto begun = holding_.begin(entries_to_hold(plan_));
+    outcome.is_unfinished = begun || begun.error() != errc::permission_denied;
+    if (!succeeds("nothing is restored", begun))
       return false;
     restore_settings(admin_, plan_, false, outcome);
     if (!outcome.problems.empty()) // the topics would have the wrong retention, or lack their ACLs
