@@ -22,6 +22,8 @@ def idle_tables_hold_no_wal_and_the_source_waits_through_a_shutdown():
         shop.sql(OTHER_WAL)
         shop.database.stop(deadline_s=30)
         check("cannot continue" not in shop.await_status("cannot connect to", "refused"), "an outage is no stop")
+        shop.retry()  # an instance that has never reported its progress is awaited too
+        check_contains(shop.nodes.refused("actor", "wait", "--give-up", "3s"), "shop")
         shop.database.start()
         shop.sql("INSERT INTO orders VALUES (2)")
         shop.expect("snapshot 1", "insert 2")
