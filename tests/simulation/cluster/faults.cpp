@@ -382,6 +382,8 @@ std::string faults::what_is_missing() const {
       continue;
     if (!node->is_ready())
       missing += " node " + std::to_string(node->id().value()) + " is not ready;";
+    if (node->has_stalled_checkpoints()) // its journal may fill up
+      missing += " the checkpoints of node " + std::to_string(node->id().value()) + " stall;";
     auto* broker = newest_->find_broker(node->id());
     if (node->is_broker() && (!broker || broker->fenced))
       missing += " broker " + std::to_string(node->id().value()) + " is fenced;";

@@ -118,6 +118,7 @@ void member::stall_checkpoints_until(std::int64_t end_ms) {
   if (!is_ready())
     return;
   note("its checkpoints stall");
+  checkpoints_stall_until_ms_ = end_ms;
   parts_.blocking.slow_down(process_number_, [this, end_ms](std::string_view, const std::string& path) {
     return path.find("/checkpoint") == std::string::npos ? 0 : std::max<std::int64_t>(end_ms - parts_.clock.ms(), 0);
   });

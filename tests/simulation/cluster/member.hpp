@@ -62,6 +62,7 @@ public:
   bool is_up() const { return process_.root() != nullptr; }
   bool is_ready() const { return front_ != nullptr || (process_.access() && !is_broker()); }
   bool is_paused() const { return parts_.jobs.is_paused(process_number_); }
+  bool has_stalled_checkpoints() const { return parts_.clock.ms() < checkpoints_stall_until_ms_; }
   bool has_ended() const { return process_.end_reason().has_value(); }
   /// Null unless it is ready.
   caf::actor native_listener() const { return process_.access() ? process_.access()->native_listener : nullptr; }
@@ -112,6 +113,7 @@ private:
   bool is_disk_healed_ = false;
   bool has_small_pool_ = parts_.drawn.producer_pool_bytes > 0;
   std::weak_ptr<node_memory> pools_;
+  std::int64_t checkpoints_stall_until_ms_ = 0;
   int lives_ = 0;
   int disks_ = 0;
   int observers_ = 0;
