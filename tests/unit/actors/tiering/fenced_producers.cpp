@@ -182,7 +182,7 @@ CAF_TEST(a cluster that goes back fences its producers and aborts their transact
     for (const bool has_store : {false, true}) {
       payments cluster{is_v2, 1, 1,
                        has_store ? "object_store = 'file:///objects'\nremote_upload_interval_ms = 1000\n" : ""};
-      cluster.create("t", {{1}});
+      cluster.create("t", {{1}}, {{"remote.log.copy.disable", "true"}}); // or it would refuse writes while detached
       cluster.pay("a");
       CAF_REQUIRE(cluster.send("X"));
       cluster.copy_disk(1);

@@ -359,6 +359,7 @@ CAF_TEST(the purge of an owner removes the objects of its source and of no earli
   const auto earlier = partition_folder("production", name);
   auto listed = decode_manifest(bucket.objects().at(state().manifest).view()).value();
   listed.folders.insert(listed.folders.end(), {earlier, source});
+  bucket.drop(state().manifest);
   bucket.store(state().manifest, encode_manifest(listed));
   for (const auto& other : {source, earlier})
     bucket.store(object_key(other, {1, leader_epoch{0}, 1}, data_suffix), bytes::copy_of("records"));
