@@ -97,7 +97,11 @@ std::vector<std::string> discards_of(const actor_transition& change) {
     return {};
   const auto drain = "first stop its input, run `troupe actor wait " + before.definition.name + '`';
   const auto becomes_stateless = after.traits && after.traits->is_stateless;
-  if (before.definition.type != after.definition.type)
+  const auto changes_type = before.definition.type != after.definition.type;
+  if (changes_type && before.traits && !before.traits->deletion_note.empty())
+    return {"the old type cannot clean up; run `troupe actor delete " + before.definition.name
+            + " --delete-state` before this change, because then " + std::string{before.traits->deletion_note}};
+  if (changes_type)
     return {
         std::string{becomes_stateless ? "the new type keeps no state, so" : "unless the new type reads the same state,"}
         + " it abandons its timers, delayed records, windows, open calls and forwarded records; " + drain

@@ -158,6 +158,9 @@ def it_runs_with_granted_acls_and_no_listing_has_the_password():
         expect(lambda: [gauge for gauge in gauges if gauge not in metrics()], [], "the missing gauges")
         listings += [shop.run("actor", "describe", "shop").text, shop.status().text, metrics(), member.log_text()]
         check("s3cret" in postgres.PASSWORD and "s3cret" not in "".join(listings), "a listing has the password")
+        other_type = 'name = "shop", type = "file_source", outputs = ["orders"], options = {path = "a.log"}'
+        file.write_text(f"actor = [{{{other_type}}}]\n")
+        check_contains(shop.run("apply", file, code=1).text, "troupe actor delete shop", "drops its replication slot")
         file.write_text('[[topic]]\nname = "orders"\n')
         check_contains(shop.run("apply", file, "--prune", "--yes").text, "drops its replication slot")
         check_equal(shop.slots(), [], "the slots")
