@@ -304,6 +304,7 @@ def an_interrupted_restore_continues_with_a_node_down():
 @cases.case
 def records_that_the_source_drops_during_the_prompt_are_named():
     turn_off = ("-o", "remote.storage.enable=false", "-o", "remote.log.delete.on.disable=true")
+    turn_off += ("-o", "remote.log.copy.disable=true")  # or a backup would have the records again
     with StoreCluster(new_store()) as source:
         for topic, *command in (("cut", "delete-records", "--before", 10), ("off", "alter", *turn_off, "--yes")):
             source.add_topic(topic, TIERED)
