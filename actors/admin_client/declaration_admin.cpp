@@ -55,8 +55,8 @@ result<void> alter_declarations(admin_client& admin, const metadata::owners_by_e
       if (done.error() != errc::permission_denied && done.error() != errc::topic_authorization_failed)
         return done;
       outcome = fail(errc::permission_denied,
-                     "that needs Delete on a topic, AlterConfigs on the cluster for a quota, and otherwise Alter on "
-                     "the cluster");
+                     "that needs Delete on a topic, AlterConfigs on a group, AlterConfigs on the cluster for a quota, "
+                     "and otherwise Alter on the cluster");
     }
   }
   return outcome;

@@ -87,4 +87,20 @@ result<reconciliation> plan_groups(const planning& plan, const topology::cluster
   return planned;
 }
 
+result<void> spare_letter_topics(const planning& plan, std::set<std::string>& topics) {
+  if (topics.empty())
+    return {};
+  for (const auto& name : plan.ownership.declared_by_others("group")) {
+    const auto configs = plan.admin.describe_configs({admin_client::resource_type::group, name});
+    if (!configs && configs.error() != errc::permission_denied)
+      return fail(configs.error().code, configs.error().detail);
+    if (!configs)
+      continue;
+    for (const auto& one : *configs)
+      if (one.name == metadata::dead_letter_topic_config)
+        topics.erase(one.value.value_or(""));
+  }
+  return {};
+}
+
 } // namespace troupe::command

@@ -19,6 +19,8 @@ std::set<std::string> entries_declared_by(const config::topology& file) {
     entries.insert(declared_entry("topic", topic.name));
   for (const auto& actor : file.actors)
     entries.insert(declared_entry("actor", actor.definition.name));
+  for (const auto& [name, group] : file.groups)
+    entries.insert(declared_entry("group", name));
   for (const auto& [name, user] : file.users)
     entries.insert(declared_entry("user", name));
   for (const auto& acl : file.acls)
@@ -178,15 +180,19 @@ result<void> claim_abandoned_topics(admin_client& admin, const config::topology&
 
 void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps) {
   for (auto& [what, run, check] : steps) {
-    // A new version of a schema replaces nothing.
-    if (what.action != topology::change_action::update || what.kind == "schema")
+    // A new version of a schema replaces nothing. A config that is new to a group replaces its default.
+    const auto is_group = what.kind == "group";
+    if ((what.action != topology::change_action::update && !is_group) || what.kind == "schema")
       continue;
-    std::vector names{what.deletion_name.empty() ? what.name : what.deletion_name};
+    using metadata::declared_entry;
+    std::vector entries{declared_entry(what.kind, what.deletion_name.empty() ? what.name : what.deletion_name)};
     if (what.kind == "actor" && plan.desired.former_names.contains(what.name))
-      names.push_back(plan.desired.former_names.at(what.name));
+      entries.push_back(declared_entry("actor", plan.desired.former_names.at(what.name)));
+    if (is_group) // an actor declares the group of its name
+      entries.push_back(declared_entry("actor", what.name));
     std::set<std::string> others;
-    for (const auto& name : names)
-      for (auto& other : plan.ownership.other_files(metadata::declared_entry(what.kind, name)))
+    for (const auto& entry : entries)
+      for (auto& other : plan.ownership.other_files(entry))
         others.insert(std::move(other));
     if (!others.empty())
       what.discard("overwrites the " + what.kind + " that " + strings::join(others, ", ")

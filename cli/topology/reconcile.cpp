@@ -248,9 +248,11 @@ result<void> find_dropped(const planning& plan, const topology::cluster_state& a
                           topology::desired_state& desired) {
   plan.ownership.release_missing("actor", actual.actors);
   plan.ownership.release_missing("topic", actual.topics);
-  return claim_abandoned_topics(plan.admin, plan.file, actual, plan.ownership).map([&] {
+  plan.ownership.release_missing("group", plan.file.groups); // a group is never pruned
+  return claim_abandoned_topics(plan.admin, plan.file, actual, plan.ownership).and_then([&] {
     desired.dropped_actors = plan.ownership.dropped("actor");
     desired.dropped_topics = plan.ownership.dropped("topic");
+    return spare_letter_topics(plan, desired.dropped_topics);
   });
 }
 

@@ -103,6 +103,15 @@ std::vector<std::string> file_ownership::other_files(const std::string& entry) c
   return names;
 }
 
+std::set<std::string> file_ownership::declared_by_others(std::string_view kind) const {
+  const auto prefix = metadata::declared_entry(kind, "");
+  std::set<std::string> names;
+  for (const auto& [entry, owners] : planned_)
+    if (entry.starts_with(prefix) && has_other_file(entry))
+      names.insert(entry.substr(prefix.size()));
+  return names;
+}
+
 std::set<std::string> file_ownership::entries_of(const std::string& owner) const {
   std::set<std::string> entries;
   for (const auto& [entry, owners] : planned_)

@@ -49,6 +49,8 @@ public:
   /// The names of the other files that declare the entry. This file changes it only after a confirmation.
   std::vector<std::string> other_files(const std::string& entry) const;
   bool has_other_file(const std::string& entry) const { return !other_files(entry).empty(); }
+  /// The names of the resources of one kind that other files declare.
+  std::set<std::string> declared_by_others(std::string_view kind) const;
   /// The entries that have this owner, with the changes so far.
   std::set<std::string> entries_of(const std::string& owner) const;
   /// Whether the file has declared the entry before, and no longer does.

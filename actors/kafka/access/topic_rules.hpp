@@ -176,13 +176,17 @@ bool takes_ownership(const metadata::metadata_image& image, const auto& resource
             });
 }
 
-/// An owner may prune its entry later, so recording one needs the permission to delete the resource.
+/// An owner may prune its entry later, so recording one needs the permission to delete the resource. A group is never
+/// pruned, so the permission to configure it is enough.
 auto declaration_denial(auto& call, std::string_view entry, op operation) {
   constexpr std::string_view topic_prefix = "topic ";
+  constexpr std::string_view group_prefix = "group ";
   if (operation == op::describe_configs) // the entries include ACLs and users
     return call.denial(op::describe, on::cluster);
   if (entry.starts_with(topic_prefix))
     return call.denial(op::remove, on::topic, entry.substr(topic_prefix.size()));
+  if (entry.starts_with(group_prefix))
+    return call.denial(op::alter_configs, on::group, entry.substr(group_prefix.size()));
   return call.denial(entry.starts_with("quota ") ? op::alter_configs : op::alter, on::cluster);
 }
 

@@ -79,7 +79,8 @@ result<void> restore_declarations(admin_client& admin, const restore_plan& plan,
   });
   metadata::owners_by_entry saved;
   image.declarations().for_each([&](const std::string& entry, const metadata::owner_set& owners) {
-    if (entries.contains(entry) || (is_whole && (entry.starts_with("quota ") || entry.starts_with("schema "))))
+    const auto is_setting = entry.starts_with("quota ") || entry.starts_with("schema ") || entry.starts_with("group ");
+    if (entries.contains(entry) || (is_whole && is_setting))
       saved[entry] = owners;
   });
   if (saved.empty())

@@ -201,6 +201,48 @@ def a_plan_names_the_file_whose_actor_or_user_it_overwrites():
         check_equal("overwrites" in own.out, False, "a warning for the file's own actor")
 
 
+def group(name, configs):
+    return f'[[group]]\nname = "{name}"\n{configs}\n'
+
+
+@cases.case
+def a_plan_names_the_file_whose_group_it_changes():
+    with secured() as broker:
+        first = counter("totals") + group("workers", "max_attempts = 10")
+        apply(broker, "one.toml", first)
+        second = broker.folder / "two.toml"
+        for name in ("workers", "totals"):
+            for configs in ("max_attempts = 2", "discard_failed = true"):
+                second.write_text(group(name, configs))
+                check_contains(broker.run("plan", second).out, f"overwrites the group that {broker.folder}/one.toml")
+                check_contains(broker.refused("apply", second), "nothing was changed")
+        own = apply(broker, "one.toml", first.replace("= 10", "= 9"))
+        check_equal("overwrites" in own.out, False, "a warning for the file's own group")
+        apply(broker, "one.toml", counter("totals"))
+        second.write_text(group("workers", "max_attempts = 2"))
+        check_contains(broker.run("apply", second).out, "9 -> 2")
+
+
+@cases.case
+def a_dead_letter_topic_stays_while_another_file_declares_its_group():
+    with secured() as broker:
+        apply(broker, "one.toml", topics("jobs", "unsent"))
+        apply(broker, "two.toml", group("workers", 'dead_letter_topic = "unsent"'))
+        apply(broker, "one.toml", topics("jobs"), "--prune")
+        check_equal("unsent" in topic_names(broker), True, "the topic of a declared group")
+        apply(broker, "two.toml", topics("other"))
+        check_contains(apply(broker, "one.toml", topics("jobs"), "--prune").out, "delete topic unsent")
+
+
+@cases.case
+def declaring_a_group_needs_no_permission_to_alter_the_cluster():
+    with secured(super_users="User:nobody", allow_everyone_if_no_acl_found="true") as broker:
+        broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "describe", "--cluster")
+        applied = apply(broker, "one.toml", group("workers", "max_attempts = 10"))
+        check_equal("cannot record" in applied.text, False, "a warning about the record")
+        check_contains(apply(broker, "two.toml", group("workers", "max_attempts = 2")).out, "overwrites the group")
+
+
 @cases.case
 def a_new_actor_takes_over_the_state_of_a_deleted_one_only_if_confirmed():
     with secured(super_users="User:ANONYMOUS;User:native") as broker:
