@@ -27,8 +27,9 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
                         unknown_content unknown) {
   if (::flock(file_.descriptor(), LOCK_EX | LOCK_NB) != 0)
     throw std::runtime_error{file_.path()
-                             + " is in use by another instance: with exactly-once, put {partition} in the "
-                               "path or set placement = \"singleton\""};
+                             + " is in use by another instance: with exactly-once, give each actor a path of its own, "
+                               "and put {partition} in it "
+                               "or set placement = \"singleton\""};
   committed_ = committed;
   if (auto end = committed(file_.status().st_ino); end && file_.matches(*end))
     return file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");

@@ -146,6 +146,10 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   if (actor.is_queue() && !where)
     return fail(errc::invalid_argument, "actor '" + name + "' is a queue and has no state: leave out --keep-offsets");
   actor_reset plan{name, actor.is_queue()};
+  if (!target->is_placed) // a job has no definition, so any consumer group looks like one
+    plan.warnings.push_back("the cluster has no actor '" + name
+                            + "', so this resets the consumer group of that name. Unless that is a job of "
+                              "cluster.run(), it belongs to another application");
   if (where && where->where != admin_requests::start_point::kind::end && actor.may_have_letters())
     plan.dead_letter_topic = metadata::letter_topic(actor);
   if (const auto hidden = admin.describe_topic(metadata::repartition_topic(name)); where && hidden)

@@ -175,6 +175,15 @@ def a_reset_keeps_the_partitions_of_a_users_empty_topic():
 
 
 @cases.case
+def a_reset_says_when_its_name_is_only_a_consumer_group():
+    with started() as broker:
+        apply_and_order(broker)
+        broker.run("consume", "orders", "--group", "billing", "--from", "beginning", "--until-end")
+        check_contains(broker.refused("actor", "reset", "billing"), "has no actor 'billing'", "nothing was changed")
+        check_equal("has no actor" in broker.run("actor", "reset", "totals", "--dry-run").err, False, "the warning")
+
+
+@cases.case
 def a_reset_empties_the_state_of_a_former_type():
     with started() as broker:
         for kind, settings in [("delay", 'options.after = "1h"'), ("copy", "")]:
