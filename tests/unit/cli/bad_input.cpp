@@ -371,6 +371,7 @@ const std::vector<refusals> free_options{
     {{"restore"}, "--credentials-file", {}},
     {{"tier"}, "--topic", {}},
     {{"tier"}, "--cluster", {}},
+    {{"tier", "own"}, "--source", {}},
     {{"tier"}, "--region", {}},
     {{"tier"}, "--ca-file", {}},
     {{"tier"}, "--credentials-file", {}},
