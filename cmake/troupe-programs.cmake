@@ -22,23 +22,28 @@ function(troupe_fast_linker_option result)
   endforeach()
 endfunction()
 
-# troupe_add_executable(name source...): add_executable() for a program that links troupe::troupe. The headers of Troupe,
-# CAF and the standard library take most of the time to compile a source, so all such programs share them precompiled.
+# troupe_add_executable(name [CAF] source...): add_executable() for a program that links troupe::troupe. Headers take most
+# of the time to compile a source, so all such programs share them precompiled; with CAF, also those for CAF actors.
 # They are compiled with the options of the folder that has the first call. With other options, a source compiles them itself.
 function(troupe_add_executable name)
+  cmake_parse_arguments(arg "CAF" "" "" ${ARGN})
   set(owner troupe-precompiled-headers)
+  set(headers <troupe/test_cluster.hpp> <troupe/test_handler.hpp> <troupe/troupe.hpp>)
+  if(arg_CAF)
+    string(APPEND owner -caf)
+    list(APPEND headers <troupe/actor_handler.hpp>)
+  endif()
   if(NOT TARGET ${owner})
     # A program too, because a library would get other options for position-independent code.
     file(CONFIGURE OUTPUT ${owner}.cpp CONTENT "int main() {}\n")
     add_executable(${owner} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${owner}.cpp)
     target_link_libraries(${owner} PRIVATE troupe::troupe)
-    target_precompile_headers(${owner} PRIVATE
-      <troupe/actor_handler.hpp> <troupe/test_cluster.hpp> <troupe/test_handler.hpp> <troupe/troupe.hpp>)
+    target_precompile_headers(${owner} PRIVATE ${headers})
   endif()
-  add_executable(${name} ${ARGN})
+  add_executable(${name} ${arg_UNPARSED_ARGUMENTS})
   target_link_libraries(${name} PRIVATE troupe::troupe)
   target_precompile_headers(${name} REUSE_FROM ${owner})
-  set(c_sources ${ARGN})
+  set(c_sources ${arg_UNPARSED_ARGUMENTS})
   list(FILTER c_sources INCLUDE REGEX "\\.c$")
   set_source_files_properties(${c_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 endfunction()

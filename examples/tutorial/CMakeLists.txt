@@ -10,9 +10,10 @@ else()
 endif()
 
 add_compile_options(-g) # for the debugger, and for lines in stack traces
-foreach(program orders orders_test caf_test)
+foreach(program orders orders_test)
   troupe_add_executable(${program} ${program}.cpp)
 endforeach()
+troupe_add_executable(caf_test CAF caf_test.cpp)
 
 enable_testing()
 add_test(NAME orders COMMAND orders_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
