@@ -151,8 +151,9 @@ CAF_TEST(each start of a handler that acts exactly once follows a commit of whic
   auto settings = step_settings_for(false);
   settings.commits_before_start = true;
   scripted<stream_machine> run{settings, stream_settings{}};
-  CAF_CHECK_EQUAL(run.effects(), "commit");
-  CAF_CHECK_EQUAL(run.committed(), "start");
+  CAF_REQUIRE_EQUAL(run.effects(), "commit"); // the probation
+  CAF_REQUIRE_EQUAL(run.committed(), "commit");
+  CAF_REQUIRE_EQUAL(run.committed(), "start");
   run.step.result.failure = {.error = "down", .is_outage = true};
   CAF_CHECK_EQUAL(run.returns(), "replace");
   run.seen.has_handler = true;
