@@ -179,9 +179,9 @@ private:
       world.trouble = static_cast<generated::outage>(1 + random_.below(3));
       note("outage " + encoded(static_cast<int>(world.trouble)));
     }
-    if (world.trouble == outage::events_fail)
+    if (world.trouble == generated::outage::events_fail)
       model_.expect_replays(std::string{fragile_key});
-    is_held_up_ = transaction_ || is_paused_ || world.trouble != outage::none;
+    is_held_up_ = transaction_ || is_paused_ || world.trouble != generated::outage::none;
   }
 
   void begin_transaction() {
@@ -198,7 +198,7 @@ private:
 
   void release() {
     note("release");
-    world.trouble = outage::none;
+    world.trouble = generated::outage::none;
     is_held_up_ = false;
     if (transaction_ && will_commit_)
       transaction_->commit();
