@@ -151,6 +151,7 @@ CAF_TEST(each start of a handler that acts exactly once follows a commit of whic
   auto settings = step_settings_for(false);
   settings.commits_before_start = true;
   scripted<stream_machine> run{settings, stream_settings{}};
+  run.machine.assign({step_input}, false);
   CAF_REQUIRE_EQUAL(run.effects(), "commit"); // the probation
   CAF_REQUIRE_EQUAL(run.committed(), "commit");
   CAF_REQUIRE_EQUAL(run.committed(), "start");
@@ -160,6 +161,7 @@ CAF_TEST(each start of a handler that acts exactly once follows a commit of whic
   CAF_CHECK_EQUAL(run.effects(), "commit");
   CAF_CHECK_EQUAL(run.committed(), "start");
   run.step.result.has_committed = true;
+  CAF_CHECK_EQUAL(run.returns(), "assignment");
   CAF_CHECK_EQUAL(run.returns(), "");
   run.machine.add_batch(step_batch(0, 1), 0);
   CAF_CHECK_EQUAL(run.effects(), "records 0");
