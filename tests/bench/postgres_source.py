@@ -40,7 +40,8 @@ def measure(database, broker, processes, options):
     def await_row(number):
         def has_arrived():
             check(all(one.poll() is None for one in processes), f"a process has ended; see {broker.folder}")
-            last = broker.kcat("-C", "-t", "shop.public.orders", "-o-3", "-e", "-q", code=None).out
+            tail = "-o-3", "-c3", "-Xqueued.min.messages=1"  # so that looking costs the broker little
+            last = broker.kcat("-C", "-t", "shop.public.orders", *tail, "-e", "-q", code=None).out
             return f'"id":{number},' in last
 
         process.wait_until(has_arrived, 1800, f"row {number}", step_s=1)
