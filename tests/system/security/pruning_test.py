@@ -229,7 +229,7 @@ def a_dead_letter_topic_stays_while_another_file_declares_its_group():
         apply(broker, "one.toml", topics("jobs", "unsent"))
         apply(broker, "two.toml", group("workers", 'dead_letter_topic = "unsent"'))
         apply(broker, "one.toml", topics("jobs"), "--prune")
-        check_equal("unsent" in topic_names(broker), True, "the topic of a declared group")
+        check_contains(broker.run("topic", "list").out, "unsent")
         apply(broker, "two.toml", topics("other"))
         check_contains(apply(broker, "one.toml", topics("jobs"), "--prune").out, "delete topic unsent")
 
@@ -237,7 +237,7 @@ def a_dead_letter_topic_stays_while_another_file_declares_its_group():
 @cases.case
 def declaring_a_group_needs_no_permission_to_alter_the_cluster():
     with secured(super_users="User:nobody", allow_everyone_if_no_acl_found="true") as broker:
-        broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "describe", "--cluster")
+        broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "describe,describe-configs", "--cluster")
         applied = apply(broker, "one.toml", group("workers", "max_attempts = 10"))
         check_equal("cannot record" in applied.text, False, "a warning about the record")
         check_contains(apply(broker, "two.toml", group("workers", "max_attempts = 2")).out, "overwrites the group")
