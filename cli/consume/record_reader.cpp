@@ -23,7 +23,7 @@ result<void> unless_none(const error& what) {
 result<void> group_failure(const std::string& group, const error& why) {
   if (why != errc::inconsistent_group_protocol)
     return unless_none(why);
-  return fail(why.code, "group '" + group + "' uses another protocol (" + why.detail
+  return fail(why.code, "group '" + group + "' uses another protocol or belongs to an actor (" + why.detail
                             + "); see `troupe group describe`, and use --queue for a share group");
 }
 

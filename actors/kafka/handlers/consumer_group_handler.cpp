@@ -34,6 +34,12 @@ public:
       response_.error_message = "MemberId must not be empty: from version 1 the client generates it";
       return;
     }
+    // As for JoinGroup. The instances of an actor use the classic protocol.
+    if (request.member_epoch == 0 && context.view.image->actors().contains(request.group_id)) {
+      response_.error_code = wire::number(wire::error_code::invalid_request);
+      response_.error_message = "an actor of that name keeps its offsets in this group: choose another group";
+      return;
+    }
     coordinator::consumer_heartbeat what;
     what.who = {std::move(request.member_id), std::move(request.instance_id)};
     what.epoch = request.member_epoch;

@@ -1,6 +1,7 @@
 // JoinGroup, SyncGroup, Heartbeat and LeaveGroup: what the members of a group say.
 #include "actors/kafka/handlers/group_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/base/placement_protocol.hpp"
 #include "runtime/wire/heartbeat.hpp"
 #include "runtime/wire/join_group.hpp"
 #include "runtime/wire/leave_group.hpp"
@@ -32,11 +33,21 @@ void log_member_reason(std::string_view action, std::string_view group, std::str
                   group.substr(0, logged_max_bytes), std::string_view{*reason}.substr(0, logged_max_bytes));
 }
 
+/// While an actor is paused or has no node, its group is empty. A consumer's commits would make it skip records.
+bool intrudes_on_actor(const metadata::metadata_image& image, const wire::join_group_request& request) {
+  const auto is_instance = !request.protocols.empty() && request.protocols.front().name == placement_protocol;
+  return request.member_id.empty() && !is_instance && image.actors().contains(request.group_id);
+}
+
 class join_group_operation final : public group_operation<wire::join_group_response> {
 public:
   void start(const operation_context& context, const wire::request_header& header, wire::join_group_request& request) {
     response_.member_id = request.member_id;
     log_member_reason("joins", request.group_id, request.member_id, request.reason);
+    if (intrudes_on_actor(*context.view.image, request)) {
+      response_.error_code = wire::number(wire::error_code::inconsistent_group_protocol);
+      return;
+    }
     coordinator::join_group what;
     what.who = {std::move(request.member_id), std::move(request.group_instance_id)};
     what.client_id = header.client_id.value_or("");

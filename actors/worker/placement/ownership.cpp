@@ -1,5 +1,6 @@
 #include "actors/worker/placement/ownership.hpp"
 
+#include "runtime/base/placement_protocol.hpp"
 #include "runtime/record/partitioner.hpp"
 #include "runtime/worker/placement/placement.hpp"
 #include "runtime/worker/state/state_version.hpp"
@@ -109,7 +110,7 @@ client::group_options ownership_options(const placed_settings& actor) {
   if (actor.node)
     options.group_instance_id = member_name_of(*actor.node);
   options.protocol = client::group_protocol::classic;
-  options.assignors = {{"troupe-placement", std::bind_front(assign_instances, definition), true,
+  options.assignors = {{placement_protocol, std::bind_front(assign_instances, definition), true,
                         definition.placement == metadata::actor_placement::with_leader}};
   options.user_data = announce_version(actor.version());
   options.session_timeout_ms = actor.session_timeout_ms;

@@ -1,6 +1,8 @@
 // From the first one who joins to the next generation, and what time ends.
 #include "runtime/coordinator/classic/classic_group.hpp"
 
+#include "runtime/base/placement_protocol.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -30,7 +32,7 @@ std::int64_t classic_group::rebalance_timeout_ms() const {
 /// Placed actors join together, so they need not wait long for each other.
 std::int64_t classic_group::initial_delay_ms() const {
   constexpr std::int64_t placement_delay_max_ms = 100;
-  auto is_placement = !members_.empty() && members_.begin()->second.protocols.front().name == "troupe-placement";
+  auto is_placement = !members_.empty() && members_.begin()->second.protocols.front().name == placement_protocol;
   return std::min(settings_->initial_rebalance_delay_ms, is_placement ? placement_delay_max_ms : never_ms);
 }
 

@@ -184,6 +184,19 @@ def a_reset_says_when_its_name_is_only_a_consumer_group():
 
 
 @cases.case
+def no_consumer_joins_the_group_of_a_paused_actor():
+    with started() as broker:
+        apply_and_order(broker)
+        broker.run("actor", "pause", "totals")
+        expect(lambda: "Empty" in broker.run("group", "describe", "totals").text, True, "an empty group")
+        broker.produce("orders", ['ada:{"cents":5}'], "-k", ":")
+        check_contains(broker.refused("consume", "orders", "--group", "totals", "--until-end"), "an actor")
+        broker.run("actor", "resume", "totals")
+        broker.run("actor", "wait", deadline_s=90)
+        check_equal(broker.run("actor", "get", "totals", "ada").json["count"], 2, "the count")
+
+
+@cases.case
 def a_reset_empties_the_state_of_a_former_type():
     with started() as broker:
         for kind, settings in [("delay", 'options.after = "1h"'), ("copy", "")]:
