@@ -164,10 +164,11 @@ def an_outage_of_the_bucket_only_delays_the_files_and_a_deletion():
         await_handled(site)
         check_contains(site.refused("actor", "delete", "lake", "--yes", deadline_s=90), "s3://troupe/lake/orders")
         proxy.heal()
-        expect(lambda: values(read()), list(range(9)), "the lines after the outage")
+        site.produce("in", [9])  # only an instance that has started again writes this
+        expect(lambda: values(read()), list(range(10)), "the lines after the outage")
 
         proxy.fail()
-        site.produce("in", [9])
+        site.produce("in", [10])
         await_handled(site)
         check_contains(site.run("actor", "delete", "lake", "--yes", "--force", deadline_s=90).out, "DISCARDS DATA")
         check_equal(site.command("actor", "list"), [], "the actors")
