@@ -5,13 +5,12 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/actor_windows.hpp"
+#include "actors/operations/moment.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/topic/discard_prompt.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
-
-#include <troupe/cluster_access.hpp>
 
 namespace troupe::command {
 
@@ -62,7 +61,7 @@ bool has_window(admin_client& admin, const std::string& name, const std::functio
 }
 
 void note_future_windows(const streams& to, admin_client& admin, const std::string& name) {
-  auto is_ahead = [&](std::int64_t start_ms) { return start_ms > admin.access().clock->wall().value(); };
+  auto is_ahead = [&](std::int64_t start_ms) { return start_ms > operations::wall_time(admin).value(); };
   if (has_window(admin, name, is_ahead))
     to.err << "actor " << name << " has windows that begin after the present time, which stay open; --until closes "
            << "them too, and all records before that time are then late\n";
