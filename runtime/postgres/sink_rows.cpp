@@ -47,6 +47,19 @@ std::optional<std::string> converted_number(const std::string& text, target_type
   return integer ? std::optional{std::to_string(*integer)} : std::nullopt;
 }
 
+/// PostgreSQL's text for it. Given JSON, PostgreSQL would take an element that is an array for a further dimension.
+std::string array_of_json(const sink_json::value& array) {
+  const auto element = [](const sink_json::value& item) {
+    if (item.is(sink_json::kind::null))
+      return std::string{"NULL"};
+    std::string quoted;
+    for (const auto c : sink_json::to_text(item))
+      quoted.append(c == '"' || c == '\\' ? "\\" : "").push_back(c);
+    return '"' + quoted + '"';
+  };
+  return '{' + strings::join(array.items, ",", element) + '}';
+}
+
 } // namespace
 
 std::string sink_refusal::to_string() const {
@@ -71,8 +84,18 @@ void sink_row_builder::set(std::size_t column, const sink_json::value& value) {
     sink_json::print_string(cell, *converted);
   else if (is_number && target.key_position > 0 && target.type != target_type::json)
     sink_json::print_string(cell, value.text); // 17 and "17" are one key
+  else if (target.type == target_type::json_array && value.is(sink_json::kind::array))
+    sink_json::print_string(cell, array_of_json(value));
   else
     sink_json::print(cell, value);
+}
+
+void sink_row_builder::set_whole_key(std::size_t column, const sink_json::value& document, std::string_view text) {
+  // For a text column, `null` is a word, and " 7" is not "7".
+  if (table_.columns()[column].type == target_type::other && document.type < sink_json::kind::string)
+    set(column, {.type = sink_json::kind::string, .key = {}, .text = std::string{text}, .items = {}, .members = {}});
+  else
+    set(column, document);
 }
 
 void sink_row_builder::set_members(const sink_json::value& object, std::set<std::string>& unknown) {

@@ -37,6 +37,8 @@ public:
   /// Forgets the cells of the previous row.
   void begin();
   void set(std::size_t column, const schema::json::value& value);
+  /// Sets it to the record's key. `document` is `text` as JSON.
+  void set_whole_key(std::size_t column, const schema::json::value& document, std::string_view text);
   /// Sets the columns that the members name, and notes the other members in `unknown`, up to a few.
   void set_members(const schema::json::value& object, std::set<std::string>& unknown);
 

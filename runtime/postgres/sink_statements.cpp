@@ -42,10 +42,11 @@ public:
 
   /// With `has_deletions`, $2 has the deleted keys. PostgreSQL compares them, since one key can have two spellings.
   std::string write(const column_indexes& columns, sink_mode mode, bool has_deletions) const {
-    auto source = "SELECT " + strings::join(columns, ", ", member) + " FROM " + recordset("$1", "given", columns);
+    auto source = "SELECT " + strings::join(columns, ", ", [this](std::size_t i) { return selected(i); }) + " FROM "
+                  + recordset("$1", "given", columns);
     if (has_deletions)
       source += " WHERE NOT EXISTS (SELECT FROM " + recordset("$2", "gone", table_.key()) + " WHERE gone.n > given.n"
-                + strings::join(table_.key(), "", [](auto i) { return " AND gone." + member(i) + " = " + given(i); })
+                + strings::join(table_.key(), "", [this](auto i) { return " AND gone." + member(i) + equals_given(i); })
                 + ") ORDER BY n";
     if (mode == sink_mode::upsert && lacks_required(columns))
       return merge(columns, source);
@@ -64,6 +65,17 @@ private:
     return strings::join(columns, ", ", [this](std::size_t i) { return name(i); });
   }
 
+  std::string equals_given(std::size_t column) const {
+    return ' ' + table_.columns()[column].equality + ' ' + given(column);
+  }
+
+  /// In a JSON column that cannot be NULL, `null` can only be the JSON value.
+  std::string selected(std::size_t column) const {
+    const auto& target = table_.columns()[column];
+    const auto keeps_null = target.type == target_type::json && !target.is_nullable && target.key_position == 0;
+    return keeps_null ? "coalesce(" + member(column) + ", 'null') AS " + member(column) : member(column);
+  }
+
   std::string recordset(const std::string& parameter, const std::string& alias, const column_indexes& columns) const {
     auto typed = [this](std::size_t i) { return member(i) + ' ' + table_.columns()[i].sql_type; };
     return "json_to_recordset(" + parameter + ") AS " + alias + "(n integer, " + strings::join(columns, ", ", typed)
@@ -72,7 +84,7 @@ private:
 
   std::string key_matches() const {
     return strings::join(table_.key(), " AND ",
-                         [this](std::size_t i) { return "target." + name(i) + " = " + given(i); });
+                         [this](std::size_t i) { return "target." + name(i) + equals_given(i); });
   }
 
   /// Nothing if no column can change.
@@ -104,11 +116,9 @@ private:
   std::string target_;
 };
 
-} // namespace
-
-std::vector<sink_statement> sink_statements(const target_table& table, sink_mode mode, std::span<const sink_row> rows) {
-  const statement_text text{table};
-  std::vector<sink_statement> statements;
+/// At most one deletion, followed by at most one write.
+void add_sink_statements(std::vector<sink_statement>& statements, const statement_text& text, sink_mode mode,
+                         std::span<const sink_row> rows) {
   // A key that is written again is deleted first too, because its row must lose the columns that the write lacks.
   const auto deleted = rows_as_json(rows, sink_row::action::erase, true);
   const auto has_deletions = !deleted.empty();
@@ -116,7 +126,7 @@ std::vector<sink_statement> sink_statements(const target_table& table, sink_mode
     statements.push_back({text.deletion(), {deleted}});
   const auto first_write = std::ranges::find(rows, sink_row::action::write, &sink_row::what);
   if (first_write == rows.end())
-    return statements;
+    return;
   column_indexes columns;
   for (std::size_t column = 0; column < first_write->shape.size(); ++column)
     if (first_write->shape[column] == '1')
@@ -125,6 +135,22 @@ std::vector<sink_statement> sink_statements(const target_table& table, sink_mode
   statements.back().parameters.emplace_back(rows_as_json(rows, sink_row::action::write, has_deletions));
   if (has_deletions)
     statements.back().parameters.emplace_back(deleted);
+}
+
+} // namespace
+
+std::vector<sink_statement> sink_statements(const target_table& table, sink_mode mode, std::span<const sink_row> rows) {
+  const statement_text text{table};
+  std::vector<sink_statement> statements;
+  while (!rows.empty()) {
+    auto end = rows.end();
+    // A deletion must not overtake a write, because it could cascade to a row that the write has given another parent.
+    if (table.refers_to_itself())
+      end = std::ranges::find(std::ranges::find(rows, sink_row::action::write, &sink_row::what), end,
+                              sink_row::action::erase, &sink_row::what);
+    add_sink_statements(statements, text, mode, {rows.begin(), end});
+    rows = {end, rows.end()};
+  }
   return statements;
 }
 

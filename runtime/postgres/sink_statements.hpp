@@ -12,7 +12,7 @@ struct sink_statement {
   std::vector<std::optional<std::string>> parameters;
 };
 
-/// At most one deletion, followed by at most one write. All rows that write must have the same shape.
+/// All rows that write must have the same shape.
 std::vector<sink_statement> sink_statements(const target_table& table, sink_mode mode, std::span<const sink_row> rows);
 
 } // namespace troupe::postgres

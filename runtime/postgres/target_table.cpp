@@ -60,7 +60,9 @@ std::optional<std::string> target_key_problem(const target_description& found) {
 
 } // namespace
 
-target_type target_type_of(std::string_view output_function) {
+target_type target_type_of(std::string_view output_function, std::string_view element_function) {
+  if (output_function == "array_out")
+    return target_type_of(element_function, "") == target_type::json ? target_type::json_array : target_type::array;
   if (output_function == "int2out" || output_function == "int4out" || output_function == "int8out")
     return target_type::integer;
   if (output_function == "timestamp_out" || output_function == "timestamptz_out" || output_function == "date_out")
@@ -70,8 +72,8 @@ target_type target_type_of(std::string_view output_function) {
   return target_type::other;
 }
 
-target_table::target_table(table_name name, std::vector<target_column> columns)
-    : name_(std::move(name)), columns_(std::move(columns)) {
+target_table::target_table(table_name name, std::vector<target_column> columns, bool refers_to_itself)
+    : name_(std::move(name)), columns_(std::move(columns)), refers_to_itself_(refers_to_itself) {
   for (std::size_t index = 0; index < columns_.size(); ++index) {
     by_name_.emplace(columns_[index].name, index);
     if (columns_[index].key_position > 0)

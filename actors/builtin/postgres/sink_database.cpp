@@ -26,18 +26,23 @@ constexpr auto target_table_query = R"(
   SELECT n.nspname, c.relname, c.relkind IN ('r', 'p'), c.relpersistence <> 'p',
          EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate),
          has_table_privilege(c.oid, 'INSERT'),
-         has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'UPDATE')
+         has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'UPDATE'),
+         EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND confrelid = c.oid)
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.oid = to_regclass($1))";
 
 constexpr auto target_columns_query = R"(
-  SELECT a.attname, format_type(a.atttypid, -1), t.typoutput::text,
-         coalesce((SELECT k.place FROM pg_index i, unnest(i.indkey::int2[]) WITH ORDINALITY AS k(number, place)
-                   WHERE i.indrelid = a.attrelid AND i.indisprimary AND k.number = a.attnum
-                     AND k.place <= i.indnkeyatts), 0),
+  SELECT a.attname, format_type(a.atttypid, -1), t.typoutput::text, coalesce(k.place, 0),
          a.attgenerated <> '', a.attidentity = 'a',
-         (a.attnotnull OR t.typnotnull) AND NOT a.atthasdef AND a.attidentity = '' AND t.typdefault IS NULL
+         (a.attnotnull OR t.typnotnull) AND NOT a.atthasdef AND a.attidentity = '' AND t.typdefault IS NULL,
+         NOT a.attnotnull, coalesce((SELECT typoutput::text FROM pg_type WHERE oid = t.typelem), ''),
+         coalesce((SELECT format('OPERATOR(%s.%s)', o.oprnamespace::regnamespace, o.oprname) FROM pg_opclass c
+                   JOIN pg_amop ON (amopfamily, amoplefttype, amoprighttype) = (c.opcfamily, c.opcintype, c.opcintype)
+                   JOIN pg_operator o ON o.oid = amopopr WHERE c.oid = k.class AND amopstrategy = 3 AND oprname = '='), '=')
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+  LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
+  LEFT JOIN unnest(i.indkey::int2[], i.indclass::oid[]) WITH ORDINALITY AS k(number, class, place)
+         ON k.number = a.attnum AND k.place <= i.indnkeyatts
   WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped
   ORDER BY a.attnum)";
 
@@ -60,11 +65,13 @@ std::vector<postgres::target_column> sink_database::describe_columns() {
   for (int row = 0; row < found.size(); ++row)
     columns.push_back({.name = found.text(row, 0),
                        .sql_type = found.text(row, 1),
-                       .type = postgres::target_type_of(found.text(row, 2)),
+                       .type = postgres::target_type_of(found.text(row, 2), found.text(row, 8)),
                        .key_position = static_cast<int>(found.integer(row, 3)),
                        .is_generated = found.is_true(row, 4),
                        .is_fixed_identity = found.is_true(row, 5),
-                       .is_required = found.is_true(row, 6)});
+                       .is_required = found.is_true(row, 6),
+                       .is_nullable = found.is_true(row, 7),
+                       .equality = found.text(row, 9)});
   return columns;
 }
 
@@ -73,7 +80,8 @@ std::optional<postgres::target_description> sink_database::describe_table() {
     const auto found = connection_.execute(target_table_query, {needs_.name.quoted()});
     if (found.empty())
       return std::nullopt;
-    return postgres::target_description{.table = {{found.text(0, 0), found.text(0, 1)}, describe_columns()},
+    postgres::target_table described{{found.text(0, 0), found.text(0, 1)}, describe_columns(), found.is_true(0, 6)};
+    return postgres::target_description{.table = std::move(described),
                                         .is_table = found.is_true(0, 2),
                                         .is_unlogged = found.is_true(0, 3),
                                         .is_key_deferrable = found.is_true(0, 4),
@@ -158,9 +166,10 @@ void sink_database::check_claim() {
 
 bool sink_database::begin() {
   const auto name = table().name().quoted();
-  const auto version = "(SELECT string_agg(attrelid || ':' || xmin, ' ' ORDER BY attnum) FROM pg_attribute "
-                       "WHERE attrelid = "
-                       + postgres::quoted_literal(name) + "::regclass AND attnum > 0)";
+  const auto id = postgres::quoted_literal(name) + "::regclass";
+  const auto version = "concat((SELECT string_agg(attrelid || ':' || xmin, ' ' ORDER BY attnum) FROM pg_attribute "
+                       "WHERE attnum > 0 AND attrelid = "
+                       + id + "), ARRAY(SELECT oid FROM pg_constraint WHERE conrelid = " + id + " ORDER BY 1))";
   const auto row = connection_.execute(sink_transaction_start + ("LOCK " + name + " IN ROW EXCLUSIVE MODE; SELECT ")
                                        + version + " FROM " + positions_table() + own_row() + " FOR UPDATE");
   if (row.empty())

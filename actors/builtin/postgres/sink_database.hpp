@@ -22,7 +22,7 @@ public:
   /// Outside a transaction.
   void check_claim();
 
-  /// Returns whether the table's columns have changed. They then stay as they are until commit().
+  /// Returns whether the table has changed. It then stays as it is until commit().
   bool begin();
   /// As postgres::sink_attempt.
   std::optional<postgres::sink_refusal> attempt(std::span<const postgres::sink_row> rows);
@@ -46,7 +46,7 @@ private:
   std::string actor_;
   std::int32_t instance_;
   std::optional<postgres::target_table> table_;
-  std::string table_version_; ///< changes with any of its columns
+  std::string table_version_; ///< changes with any of its columns and constraints
   std::int64_t epoch_ = 0;
   enum class savepoint : std::uint8_t { none, empty, has_rows } savepoint_ = savepoint::none;
 };

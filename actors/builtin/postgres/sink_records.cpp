@@ -6,6 +6,18 @@
 
 namespace troupe::builtin {
 
+namespace {
+
+/// Text that is not JSON arrives as a string.
+postgres::sink_refusal refusal_of_non_object(const json::value& value) {
+  if (value.text.starts_with('{'))
+    if (const auto parsed = json::parse(value.text, json::input::schemaless_record); !parsed)
+      return {"its value cannot be read as JSON", parsed.error().detail};
+  return {"its value is not a JSON object; options.columns can store such a value"};
+}
+
+} // namespace
+
 sink_record_reader::sink_record_reader(const postgres::target_table& table, postgres::sink_mode mode,
                                        column_map& columns)
     : mode_(mode), columns_(columns), row_(table, mode) {
@@ -34,8 +46,7 @@ postgres::sink_row sink_record_reader::read() {
   } else if (!is_tombstone) {
     const auto& value = record_.document_with({});
     if (!value.is(json::kind::object))
-      return {.refusal =
-                  postgres::sink_refusal{"its value is not a JSON object; options.columns can store such a value"}};
+      return {.refusal = refusal_of_non_object(value)};
     row_.set_members(value, unknown_);
   }
   if (row_.lacks_key() && record_.input().has_key())
@@ -48,7 +59,10 @@ void sink_record_reader::set_listed_columns() {
   for (std::size_t index = 0; index < targets_.size(); ++index) {
     const auto& source = columns_.columns()[index];
     const auto is_in_value = source.from == column_source::origin::field && !source.field.is_on_key;
-    if (const auto* found = is_tombstone && is_in_value ? nullptr : columns_.find(source, record_))
+    const auto* found = is_tombstone && is_in_value ? nullptr : columns_.find(source, record_);
+    if (found != nullptr && source.field.is_on_key && source.field.steps.empty() && record_.input().has_key())
+      row_.set_whole_key(targets_[index], *found, record_.input().key<decoded_text>().text);
+    else if (found != nullptr)
       row_.set(targets_[index], *found);
   }
 }

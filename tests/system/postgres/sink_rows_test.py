@@ -90,6 +90,56 @@ def columns_take_fields_keys_headers_and_positions(version=None):
 
 
 @cases.case
+def a_deletion_does_not_cascade_to_a_row_that_has_moved_before(version=None):
+    with Report("CREATE TABLE sales (id int PRIMARY KEY, parent int)" + GRANT, version=version) as report:
+        report.apply()
+        report.send((0, {"parent": None}), (1, {"parent": 0}), (2, {"parent": 1}), (3, {"parent": 2}))
+        report.catch_up()
+        report.sql("ALTER TABLE sales ADD FOREIGN KEY (parent) REFERENCES sales ON DELETE CASCADE")
+        report.send((2, {"parent": 0}), (1, None), (4, {"parent": 3}))
+        report.expect_rows("0|", "2|0", "3|2", "4|3")
+
+
+@cases.case
+def keys_are_compared_as_their_index_does(version=None):
+    schema = """CREATE SCHEMA "Ext"; GRANT USAGE ON SCHEMA "Ext" TO troupe;
+        CREATE EXTENSION ltree SCHEMA "Ext"; CREATE EXTENSION citext SCHEMA "Ext"; CREATE TYPE mood AS ENUM ('glad');
+        CREATE TABLE sales (a "Ext".ltree, b "Ext".citext, c varchar(9), d mood, e int, PRIMARY KEY (a, b, c, d) INCLUDE (e));
+        CREATE TABLE lists (id int[] PRIMARY KEY)"""
+    with Report(schema + GRANT, version=version) as report:
+        report.apply()
+        report.send((["a.b", "Tea", "c", "glad"], {"e": 1}), (["a.c", "Tea", "c", "glad"], {"e": 2}))
+        report.catch_up()
+        report.send((["a.b", "TEA", "c", "glad"], None), (["a.d", "Tea", "c", "glad"], {"e": 3}))
+        report.expect_rows("2", "3", query="SELECT e FROM sales ORDER BY 1")
+        report.apply(table="lists")
+        report.send(([1], {"id": [1]}), ([2, 3], {"id": [2, 3]}), ([1], None))
+        report.expect_rows("{2,3}", query="TABLE lists")
+        report.check_letters()
+
+
+@cases.case
+def json_keeps_its_nulls_and_arrays(version=None):
+    schema = "CREATE TABLE sales (id int PRIMARY KEY, needed jsonb NOT NULL, other jsonb, list jsonb[])"
+    with Report(schema + GRANT, version=version) as report:
+        report.apply()
+        elements = [[1, 2], {"a": '"\\\n'}, "NULL", None]
+        report.send((1, {"needed": None, "other": None, "list": elements}), (1, {"other": None}), (2, '{"other":1'))
+        check_contains(report.letters()[0]["troupe.error"], "cannot be read as JSON: invalid JSON at line 1, column 11")
+        report.expect_rows("null||[1:4]", query="SELECT needed, other, array_dims(list) FROM sales")
+        check_equal(report.database.rows("SELECT list FROM sales"), [{"list": elements}], "the array")
+
+
+@cases.case
+def a_text_column_gets_a_key_that_looks_like_json_unchanged():
+    with Report("CREATE TABLE sales (id text PRIMARY KEY)" + GRANT) as report:
+        report.apply(columns={"id": "key"})
+        report.send(*((key, {}) for key in (" 7", "7", "null", "true")), ("true", None), (None, {}))
+        report.expect_rows("<null>", "<7>", "< 7>", query="SELECT '<' || id || '>' FROM sales ORDER BY id DESC")
+        check_equal(len(report.letters()), 1, "the dead letters")
+
+
+@cases.case
 def keys_and_values_may_have_a_schema():
     schema = "CREATE TABLE sales (product text PRIMARY KEY, price int)" + GRANT
     value = {"type": "record", "name": "Sale", "fields": [{"name": "price", "type": "int"}]}
