@@ -66,12 +66,29 @@ std::optional<std::string_view> take_csv_line(std::string_view& rest) {
   return line.substr(0, line.find_last_not_of('\r') + 1);
 }
 
-/// Also true if no row has been written yet.
-bool continues_as_table(std::string_view rest, char separator) {
+std::optional<std::string_view> take_filled_csv_line(std::string_view& rest) {
   while (const auto line = take_csv_line(rest))
     if (!strings::trim(*line).empty())
-      return line->find(separator) != line->npos || ends_in_quoted_cell(*line, separator, false);
-  return true;
+      return line;
+  return std::nullopt;
+}
+
+/// Also true if no row has been written yet.
+bool continues_as_table(std::string_view rest, char separator) {
+  const auto line = take_filled_csv_line(rest);
+  return !line || line->find(separator) != line->npos || ends_in_quoted_cell(*line, separator, false);
+}
+
+/// Whether each of the two rows after `line` has more cells. A single such row may be a mistake below a header.
+bool precedes_wider_rows(std::string_view line, char separator, std::string_view rest) {
+  const auto first = take_filled_csv_line(rest);
+  const auto second = take_filled_csv_line(rest);
+  if (!first || !second)
+    return false;
+  const auto width = split_csv_row(line, separator).value_or(csv_row{}).size();
+  const auto below = first->find(separator) != first->npos ? separator : separator_of(*first).value_or(separator);
+  const auto next_cells = split_csv_row(*second, below).value_or(csv_row{});
+  return filled_cells(*first, below).size() > width && next_cells.size() > width;
 }
 
 } // namespace
@@ -91,15 +108,17 @@ result<csv_row> split_csv_row(std::string_view row, char separator) {
 bool ends_in_quoted_cell(std::string_view line, char separator, bool was_open) {
   auto is_open = was_open;
   auto may_open = true; // at the start of a cell, or after a closing quote, which a second one turns into text
+  auto follows_space = false;
   for (const char c : line) {
     if (c == '"' && (is_open || may_open)) {
       is_open = !is_open;
       may_open = true;
-    } else if (!is_open && c != ' ') {
-      may_open = c == separator;
+    } else if (!is_open) {
+      follows_space = c == ' ';
+      may_open = follows_space ? may_open : c == separator;
     }
   }
-  return is_open;
+  return is_open && !follows_space;
 }
 
 std::optional<char> separator_of(std::string_view header) {
@@ -124,7 +143,7 @@ std::optional<csv_header> find_csv_header(std::string_view start) {
       break;
     const auto separator = separator_of(*line);
     const auto names = separator ? filled_cells(*line, *separator) : std::vector<std::string>{};
-    if (names.size() < 2)
+    if (names.size() < 2 || precedes_wider_rows(*line, *separator, rest))
       continue;
     // Later columns may be named by years or dates, as in a pivot table.
     const auto is_name_or_period = [](const std::string& cell) {

@@ -14,7 +14,8 @@ namespace {
 auto& log_positions(context& in) { return in.store<std::string, std::string>("files"); }
 
 /// The key "path" has the options.path whose existing files have been skipped. That must happen only once, even if no
-/// file has a position, or a restart would skip the files that have appeared meanwhile.
+/// file has a position, or a restart would skip the files that have appeared meanwhile. The key "exclusions"
+/// has the options.exclude_files of that time, one on each line.
 auto& skipped_paths(context& in) { return in.store<std::string, std::string>("skipped"); }
 
 void read_file_choice(option_reader& read, file_source_options& into) {
@@ -23,7 +24,9 @@ void read_file_choice(option_reader& read, file_source_options& into) {
   if (!into.exclude_files.empty() && !has_wildcard(into.path.string()))
     read.reject("exclude_files", "needs a wildcard in options.path");
   for (const auto& pattern : into.exclude_files)
-    if (pattern.empty() || pattern.ends_with('/') || pattern.starts_with("./") || pattern.starts_with("../"))
+    if (pattern.starts_with('^') || pattern.ends_with('$') || pattern.find("\\.") != pattern.npos)
+      read.reject("exclude_files", R"(takes patterns as in a shell, such as "*.gz", and no regular expressions)");
+    else if (pattern.empty() || pattern.ends_with('/') || pattern.starts_with("./") || pattern.starts_with("../"))
       read.reject("exclude_files", R"(takes patterns for the end of a file's path, such as "*.gz" or "archive/**")");
   const auto start = strings::lower(read.text("start_at", "beginning"));
   into.starts_at_end = start == "end";
@@ -73,8 +76,19 @@ file_source_options file_source_options::of(const metadata::actor_configs& writt
   return options;
 }
 
+std::optional<std::vector<std::string>> file_source::former_exclusions(context& in) const {
+  if (skipped_paths(in).get("path") != options_.path.string())
+    return std::nullopt;
+  const auto lines = skipped_paths(in).get("exclusions").value_or("");
+  std::vector<std::string> patterns;
+  for (const auto& line : strings::split(lines, '\n'))
+    if (!line.empty())
+      patterns.emplace_back(line);
+  return patterns;
+}
+
 std::optional<std::int64_t> file_source::skip_before_ns(context& in) const {
-  if ((!options_.starts_at_end && !options_.skip_older_than) || skipped_paths(in).get("path") == options_.path.string())
+  if ((!options_.starts_at_end && !options_.skip_older_than) || former_exclusions(in) == options_.exclude_files)
     return std::nullopt;
   if (options_.starts_at_end)
     return std::numeric_limits<std::int64_t>::max(); // the clock of a file server may be ahead
@@ -96,7 +110,8 @@ void file_source::start(context& in) {
                          .allowed = allowed_,
                          .line_timeout_ms = options_.line_timeout.count(),
                          .exclusions = options_.exclude_files,
-                         .skip_before_ns = skip_before_ns(in)};
+                         .skip_before_ns = skip_before_ns(in),
+                         .former_exclusions = former_exclusions(in)};
   is_skipping_ = options.skip_before_ns.has_value();
   const auto pattern = top == path ? path.filename() : top.filename() / path.lexically_relative(top);
   follower_ =
@@ -119,6 +134,7 @@ void file_source::poll(context& in) {
   }
   if (is_skipping_ && follower_->has_listed()) {
     skipped_paths(in).put("path", options_.path.string());
+    skipped_paths(in).put("exclusions", strings::join(options_.exclude_files, "\n"));
     is_skipping_ = false;
   }
   for (const auto& [name, position] : made.positions)

@@ -35,6 +35,8 @@ public:
 
 private:
   std::optional<std::int64_t> skip_before_ns(context& in) const;
+  /// Those with which the files of options.path were last skipped, if they were.
+  std::optional<std::vector<std::string>> former_exclusions(context& in) const;
   void poll(context& in);
 
   std::vector<std::string> allowed_;

@@ -68,7 +68,9 @@ void followed_log::require_same_relatives() {
 void followed_log::move_to(log_file& file, const std::string& name) {
   listing_.claim(name);
   file.name = name;
-  file.linked_path = listing_.linked_path_of(log_name_, name);
+  // A file that returns to the log's name is recognized by its former path until it is the latest one again.
+  if (auto path = listing_.linked_path_of(log_name_, name); !path.empty() || name != name_ || file.is_latest)
+    file.linked_path = std::move(path);
   const auto& stamp = listing_.files().at(name);
   file.next.inode = stamp.inode;
   if (is_neighbour(file))
@@ -91,8 +93,9 @@ void followed_log::find_by_inode() {
       listing_.add_former_directories(log_name_, file.linked_path);
     for (const auto& name : listing_.names_of(file.next.inode)) {
       const auto& stamp = listing_.files().at(name);
-      // A rotated file does not get the log's name back, but a link may lead to an earlier file again.
-      const auto is_reused_inode = name == log_name_ && !file.is_latest && file.linked_path != listing_.path_of(name);
+      // A rotated file does not get the log's name back, but a link or a directory may be moved back.
+      const auto is_reused_inode =
+          name == log_name_ && !file.is_latest && file_name_of(file.linked_path) != file_name_of(name);
       if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || is_reused_inode)
         continue;
       if (has_compressed_name(name) && stamp != file.seen) {

@@ -87,7 +87,7 @@ void log_follower::find_new_files() {
       continue;
     auto& one = logs_.at(name);
     attempt(one, [&](followed_log& log) { log.find_new_files(is_first_start_); });
-    if (const auto time_ns = listing_.options().skip_before_ns; time_ns && !has_listed_ && one.stored.empty())
+    if (const auto time_ns = listing_.skip_before_ns(name); time_ns && !has_listed_ && one.stored.empty())
       attempt(one, [&](followed_log& log) { log.skip_new_files_before(*time_ns); });
   }
 }

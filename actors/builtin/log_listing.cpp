@@ -99,7 +99,7 @@ void log_listing::match_directory(const std::string& path, const std::string& na
   for (const auto& link : listed.links)
     unfollowed_links_.insert(path_to(link));
   for (const auto& child : listed.children)
-    if (matches_pattern(pattern_, path_to(child)))
+    if (includes_directory(path_to(child)))
       match_directory(path_to(child), child);
 }
 
@@ -107,7 +107,7 @@ void log_listing::follow_link(const std::string& path) {
   std::error_code ignored;
   std::filesystem::path target = path_of(file_of(path));
   const auto leads_to_directory = is_directory(target, ignored);
-  if (leads_to_directory ? !matches_pattern(pattern_, path + '/') : !includes(path))
+  if (leads_to_directory ? !includes_directory(path + '/') : !includes(path))
     return;
   try {
     target = final_link_target(target);
@@ -130,15 +130,32 @@ file_location log_listing::locate(const std::filesystem::path& file) const {
   return {options_.allowed.empty() ? std::vector{base_.directory().path()} : options_.allowed, file};
 }
 
+bool log_listing::is_excluded_by(const std::string& exclusion, const std::string& log) const {
+  return matches_exclusion(exclusion, (base_.written_directory() / log).lexically_normal().string());
+}
+
 bool log_listing::includes(const std::string& log) const {
-  return matches_pattern(pattern_, log) && std::ranges::none_of(options_.exclusions, [&](const std::string& pattern) {
-           return matches_exclusion(pattern, (base_.written_directory() / log).lexically_normal().string());
+  return matches_pattern(pattern_, log)
+         && std::ranges::none_of(options_.exclusions, [&](const std::string& one) { return is_excluded_by(one, log); });
+}
+
+bool log_listing::includes_directory(const std::string& path) const {
+  return matches_pattern(pattern_, path) && std::ranges::none_of(options_.exclusions, [&](const std::string& one) {
+           return one.ends_with("/**") && is_excluded_by(one, path + '*');
          });
+}
+
+std::optional<std::int64_t> log_listing::skip_before_ns(const std::string& log) const {
+  const auto& former = options_.former_exclusions;
+  const auto is_new =
+      !former || std::ranges::any_of(*former, [&](const std::string& one) { return is_excluded_by(one, log); });
+  return is_new ? options_.skip_before_ns : std::nullopt;
 }
 
 std::string log_listing::linked_path_of(const std::string& log, const std::string& file) const {
   const auto is_linked = (base_.written_directory() / log).lexically_normal() != path_of(file_of(log));
-  return is_linked ? path_of(file) : "";
+  const auto is_moved = file != log && file_name_of(file) == file_name_of(log);
+  return is_linked || is_moved ? path_of(file) : "";
 }
 
 std::string log_listing::file_of(const std::string& log) const {

@@ -20,6 +20,8 @@ struct follow_options {
   std::vector<std::string> exclusions{};     ///< as for matches_exclusion()
   /// Of the logs without a position at the first listing, the files that were last written earlier start at their end.
   std::optional<std::int64_t> skip_before_ns{};
+  /// If only the exclusions have changed since files were skipped, just the logs that these left out are skipped now.
+  std::optional<std::vector<std::string>> former_exclusions{};
 };
 
 /// All zero for a missing file.
@@ -62,7 +64,10 @@ public:
   const std::map<std::string, std::string>& matches() const { return matches_; }
   /// Whether the pattern matches the log's name, and no exclusion does.
   bool includes(const std::string& log) const;
-  /// The absolute path of a file of the log, if a symbolic link leads to the log. Otherwise empty.
+  /// follow_options::skip_before_ns, if it applies to the log.
+  std::optional<std::int64_t> skip_before_ns(const std::string& log) const;
+  /// The absolute path of a file of the log, if a symbolic link leads to the log, or the file has kept its name in
+  /// another directory. Otherwise empty.
   std::string linked_path_of(const std::string& log, const std::string& file) const;
   /// The file that a log's name leads to, whether or not it exists.
   std::string file_of(const std::string& log) const;
@@ -96,6 +101,9 @@ private:
   };
 
   void follow_base();
+  bool is_excluded_by(const std::string& exclusion, const std::string& log) const;
+  /// Whether the pattern leads into the directory, and no exclusion leaves out all that is below it.
+  bool includes_directory(const std::string& path) const;
   const directory& add_directory(const std::string& name);
   /// The log's directory and the listed ones beside it.
   std::vector<std::string> directories_of(const std::string& log) const;

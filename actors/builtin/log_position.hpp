@@ -14,11 +14,10 @@ namespace troupe::builtin {
 
 struct file_position {
   file_mark next{};
-  file_mark head{};        ///< near the start, to recognize a file that has not been read or a copy that ends early
-  bool is_drained = false; ///< it had no further record at the last read
-  bool is_latest = false;  ///< it has the log's name, or has had it and has no successor yet
-  std::string
-      linked_path{}; ///< absolute and without links, if a link leads to the log; to find it after that has moved
+  file_mark head{};          ///< near the start, to recognize a file that has not been read or a copy that ends early
+  bool is_drained = false;   ///< it had no further record at the last read
+  bool is_latest = false;    ///< it has the log's name, or has had it and has no successor yet
+  std::string linked_path{}; ///< see log_listing::linked_path_of(); finds the file after a link or directory has moved
 
   bool is_in(const user_file& file) const { return file.matches(head) && file.matches(next); }
 };

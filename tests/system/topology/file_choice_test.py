@@ -66,11 +66,32 @@ def existing_lines_are_skipped_once():
         for options, error in (
             ('path = "a.log", exclude_files = "b"', "needs a wildcard"),
             ('path = "*", exclude_files = "old/"', "archive/**"),
+            ('path = "*", exclude_files = "gz$"', "no regular expressions"),
             ('path = "*", start_at = "now"', '"beginning" or "end"'),
             ('path = "*", skip_older_than = 7', "with a unit"),
         ):
             (broker.folder / "wrong.toml").write_text(READER.format("wrong", options))
             check_contains(broker.run("apply", broker.folder / "wrong.toml", code=2).err, error)
+
+
+@cases.case
+def a_file_that_is_no_longer_excluded_starts_at_its_end():
+    logs = pathlib.Path(process.workdir("included-logs"))
+    append(logs / "debug.log", "debug 1\n")
+    options = 'path = "*.log", start_at = "end"'
+    with node.Node(process.workdir("included"), settings={"file_directories": logs}) as broker:
+        topology = broker.folder / "logs.toml"
+        topology.write_text(READER.format("lines", options + ', exclude_files = "debug.log"'))
+        broker.run("apply", topology)
+        check_equal(values(broker, "lines"), [], "the lines at the first start")
+        broker.run("actor", "pause", "lines")
+        append(logs / "new.log", "new 1\n")
+        topology.write_text(READER.format("lines", options))
+        broker.run("apply", topology)
+        broker.run("actor", "resume", "lines")
+        check_equal(values(broker, "lines"), ["new 1"], "the lines after the change")
+        append(logs / "debug.log", "debug 2\n")
+        check_equal(values(broker, "lines"), ["debug 2", "new 1"], "the later lines")
 
 
 @cases.case

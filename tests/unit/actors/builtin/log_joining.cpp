@@ -36,11 +36,22 @@ bool is_unindented(std::string_view line) { return !line.starts_with(' '); }
 
 CAF_TEST(a header is a row of names before other rows) {
   for (const auto* start : {"a,b\n", "\xEF\xBB\xBF\"a\",\"b\"\r\n1,2\r\n", "Sales,\n\nshop,2025,2026-01\nx,1,2\n"})
-    CAF_CHECK_EQUAL(find_csv_header(start).value_or(csv_header{.separator = '?'}).separator, ',');
+    CAF_CHECK_EQUAL(find_csv_header(start).value_or(csv_header{.line = "", .separator = '?'}).separator, ',');
   CAF_CHECK_EQUAL(find_csv_header("Price, net;Shop;Day\n").value().separator, ';');
   for (const auto* start : {"a,b", "1,2\na,b\n", "ada,7\n", "2026-01-31,shop\n", "Starting, please wait\nStarted\n",
                             "Jan 31 12:00:59 h p: a, b\n", "{\"a\":1,\"b\":2}\n", "a=1, b=2\n"})
     CAF_CHECK(!find_csv_header(start));
+}
+
+CAF_TEST(a line with fewer cells than the rows below it is a title) {
+  for (const std::string title : {"Sales, January\n", "Exported,2026-01-31\n\n", "At: 12:00, by ada\n", "a,b\nc,d\n"}) {
+    const auto is_title = !title.starts_with("a,b");
+    CAF_CHECK_EQUAL(find_csv_header(title + "day,sold,note\n1,2,\n").value().line, is_title ? "day,sold,note" : "a,b");
+  }
+  CAF_CHECK_EQUAL(find_csv_header("Sales, January\nday;sold;note\n1;2,5;x\n").value().line, "day;sold;note");
+  for (const auto* start :
+       {"name,city\nSmith, John,Paris\nada,London\n", "a;b\n1,5;2,5\n3,5;4,5\n", "a,b\nc,d,\ne,f,\n"})
+    CAF_CHECK_EQUAL(find_csv_header(start).value().offset, 0);
 }
 
 CAF_TEST_FIXTURE_SCOPE(log_joining, log_folder)
@@ -112,6 +123,11 @@ CAF_TEST(a quoted cell may span lines) {
   append("app.log", "\r\n\"\"b\"\";\r\nc\"\r\n3;\r\n");
   CAF_CHECK_EQUAL(run(), "2;\"a\n\n\"\"b\"\";\nc\"|3;|");
   CAF_CHECK_EQUAL(csv_header, "id;note");
+}
+
+CAF_TEST(a quote in a sentence holds back no lines) {
+  append("app.log", "Starting, please wait\nLoading, almost done\nBad request, \"GET /\nA, \"b,\"\nlast\n");
+  CAF_CHECK_EQUAL(run(), "Starting, please wait|Loading, almost done|Bad request, \"GET /|A, \"b,\"|last|");
 }
 
 CAF_TEST(the records do not depend on where writes and restarts fall) {

@@ -65,6 +65,41 @@ CAF_TEST(a directory may be replaced and be missing meanwhile) {
   CAF_CHECK(follower->problems(now_ms).empty());
 }
 
+CAF_TEST(a directory that is moved back continues where it was) {
+  append("logs/app.log", "1\n");
+  follow("logs/", "app.log");
+  CAF_CHECK_EQUAL(run(), "1|");
+  rename("logs", "old");
+  append("logs/app.log", "2\n");
+  CAF_CHECK_EQUAL(run(), "2|");
+  follower.reset();
+  CAF_CHECK_EQUAL(run(), "");
+  append("logs/app.log", "3\n");
+  rename("logs", "bad");
+  rename("old", "logs");
+  append("logs/app.log", "4\n");
+  CAF_CHECK_EQUAL(run(), "3|4|");
+  follower.reset();
+  append("logs/app.log", "5\n");
+  CAF_CHECK_EQUAL(run(), "5|");
+  CAF_CHECK_EQUAL(warnings, "");
+}
+
+CAF_TEST(an excluded directory is not entered) {
+  log_folder outside;
+  pattern = "**/*.log";
+  exclusions = {"other/**", "archive/**"};
+  link("other", outside.root);
+  link("archive/further", outside.root);
+  append("app.log", "1\n");
+  CAF_CHECK_EQUAL(run(), "1|");
+  append("app.log", "2\n");
+  rename("app.log", "archive/app.log.1");
+  follower.reset();
+  CAF_CHECK_EQUAL(run(), "2|");
+  CAF_CHECK_EQUAL(warnings, "");
+}
+
 CAF_TEST(a link that is moved out of the allowed directories is not followed) {
   log_folder outside;
   outside.append("app.log", "secret\n");
