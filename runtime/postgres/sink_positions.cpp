@@ -40,8 +40,8 @@ std::optional<sink_positions::value_type> decode_sink_position(const schema::jso
 std::string lost_rows_problem(std::vector<std::string> rewinds, const std::string& actor) {
   const auto has_more = rewinds.size() > shown_rewinds_max;
   rewinds.resize(std::min(rewinds.size(), shown_rewinds_max));
-  return "the database lacks rows that the actor has committed, so it was restored or replaced. To write them again, "
-         "run `troupe actor pause "
+  return "the database lacks rows that the actor has committed, so it was restored or replaced, or the actor now has a "
+         "table in another database or schema. To write them again, run `troupe actor pause "
          + actor + "`, " + strings::join(rewinds, ", ") + " and `troupe actor resume " + actor + "`"
          + (has_more ? ", which then names further partitions" : "") + ". To do without them, run `troupe actor reset "
          + actor + " --keep-offsets`";

@@ -56,8 +56,8 @@ void destination_guard::reject_former_run() {
   });
   if (former)
     throw needs_operator{to_.name() + " has files from before this actor was reset or created again, such as " + *former
-                         + ", so their records could be there twice. Move or delete these files, or choose another "
-                           "destination"};
+                         + ", so their records could be there twice. Choose another destination, or move or delete "
+                           "these files, unless an actor of the same name in another cluster writes them"};
 }
 
 void destination_guard::reject_rewinds(const std::string& marker, std::int64_t open_roll) {

@@ -165,7 +165,7 @@ def an_idle_sink_notices_that_its_row_is_gone():
         report.send(sale(1))
         report.catch_up()
         report.sql("DROP TABLE troupe_positions")
-        report.await_stop("was restored or replaced", "--to 0")
+        report.await_stop("was restored or replaced", "another database or schema", "--to 0")
 
 
 if __name__ == "__main__":
