@@ -3,6 +3,7 @@
 #include "runtime/record/thin_batch.hpp"
 #include "runtime/record/transactional_producer_id.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
+#include "runtime/tier/gap_mark.hpp"
 
 #include <troupe/check.hpp>
 
@@ -138,7 +139,8 @@ object_builder gap_object(offset base, offset end, leader_epoch epoch, std::size
 
 bool is_gap_object(const part& one) {
   auto batches = static_cast<std::uint64_t>((one.end - one.base - 1) / INT32_MAX + 1);
-  return !one.is_page && one.data_bytes == batches * record::position::records;
+  return !one.is_page
+         && (one.data_bytes == batches * record::position::records || one.uploaded_at == marked_gap_upload_time);
 }
 
 offset retained_start(const manifest& listed, offset start, storage::retention_limits limits, std::uint64_t local_bytes,

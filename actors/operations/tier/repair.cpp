@@ -2,8 +2,10 @@
 
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
+#include "actors/operations/tier/gap_markers.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "runtime/tier/gap_mark.hpp"
 #include "runtime/tier/history.hpp"
 #include "runtime/tier/manifest_draft.hpp"
 
@@ -11,8 +13,6 @@
 
 namespace troupe::operations {
 namespace {
-
-constexpr std::size_t gap_block_bytes = limits::mib;
 
 /// Collects the data objects of a partition's own history that exist.
 class object_finder {
@@ -82,6 +82,14 @@ public:
     return end >= state_.end;
   }
 
+  /// The objects that continue each other, or follow a gap.
+  tier::manifest intact() const {
+    auto listed = found;
+    for (const auto* one = next(state_.start); one != nullptr; one = next(one->end))
+      listed.parts.push_back(*one);
+    return listed;
+  }
+
   storage::epoch_cache epochs() const {
     storage::epoch_cache all;
     for (const auto& [start, epoch] : epochs_)
@@ -127,6 +135,8 @@ private:
     for (record::batch_cursor batches{data}; auto batch = batches.next();) {
       if (!batch->crc_ok())
         break;
+      if (batch->is_control() && batch->max_timestamp() == no_timestamp) // only a repair writes such a marker
+        one.uploaded_at = tier::marked_gap_upload_time;
       one.base = one.base == no_offset ? batch->base_offset() : one.base;
       one.end = batch->next_offset();
       one.max_timestamp = std::max(one.max_timestamp, batch->max_timestamp());
@@ -178,9 +188,10 @@ result<void> reconsider_heads(const backup_reader& reader, const std::string& fo
   return {};
 }
 
-/// Empty batches stand for what is missing, up to where the leader's log can supply the rest.
-tier::manifest chain_objects(const object_finder& finder, const std::string& folder, offset local_start,
-                             const std::function<tier::object_id()>& next_id, timestamp_ms now, repair_plan& plan) {
+/// Gap objects stand for what is missing, up to where the leader's log can supply the rest.
+result<tier::manifest> chain_objects(const object_finder& finder, gap_markers& lost_markers, const std::string& folder,
+                                     offset local_start, const std::function<tier::object_id()>& next_id,
+                                     timestamp_ms now, repair_plan& plan) {
   auto listed = finder.found;
   auto epochs = finder.epochs();
   auto& state = plan.state;
@@ -201,9 +212,12 @@ tier::manifest chain_objects(const object_finder& finder, const std::string& fol
     }
     auto gap_end = std::min(one ? one->base : state.end, local_start == no_offset ? state.end : local_start);
     auto epoch = gap_end == state.end ? state.last_epoch : epochs.epoch_at(end);
-    auto gap = tier::gap_object(end, gap_end, epoch, gap_block_bytes).finish({});
+    auto markers = lost_markers.take(end, gap_end);
+    if (!markers)
+      return fail(std::move(markers));
+    auto gap = marked_gap_object(end, gap_end, epoch, *markers).finish({});
     gap.entry.id = next_id();
-    gap.entry.uploaded_at = now;
+    gap.entry.uploaded_at = markers->empty() ? now : tier::marked_gap_upload_time;
     gap.entry.max_timestamp = state.max_timestamp; // retention takes it no earlier than the records behind it
     std::string content;
     for (const auto& slice : gap.content)
@@ -278,7 +292,14 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   random_source random{seed ^ static_cast<std::uint64_t>(now.value())};
   auto epoch = lost ? lost->epoch : std::max(old.last_epoch, leader_epoch{0});
   auto next_id = [&] { return tier::object_id{state.sequence, epoch, tier::nonce_of(writer, random.next())}; };
-  auto listed = chain_objects(finder, folder, partition.local_start, next_id, now, plan);
+  auto intact = finder.intact();
+  if (current)
+    intact.unfinished = current->unfinished;
+  gap_markers lost_markers{store, std::move(intact), partition.state.end};
+  auto chained = chain_objects(finder, lost_markers, folder, partition.local_start, next_id, now, plan);
+  if (!chained)
+    return fail(std::move(chained));
+  auto& listed = *chained;
   if (current && state.end == partition.state.end && plan.lost.empty())
     listed.unfinished = current->unfinished;
   auto all = listed.parts.empty() ? tier::part{} : tier::summary_of(listed.parts);

@@ -4,6 +4,7 @@
 #include "actors/operations/tier/attach_plan.hpp"
 #include "actors/operations/tier/repair.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "runtime/tier/manifest_draft.hpp"
 #include "tests/unit/runtime/tier/tier_rig.hpp"
 
 using namespace troupe;
@@ -58,6 +59,18 @@ struct repaired_rig : tier::tier_rig {
   std::string data_key(std::ptrdiff_t index) const { return *std::next(keys(".data").begin(), index); }
 };
 
+/// The markers of a plan whose second object is its only gap.
+std::map<producer_id, bool> outcomes_in_gap(const repair_plan& plan) {
+  const auto gap = tier::decode_manifest(plan.objects.back().content.view()).value().parts.at(1);
+  CAF_CHECK(tier::is_gap_object(gap));
+  std::map<producer_id, bool> outcomes;
+  const auto content = plan.objects.front().content.view().substr(0, gap.data_bytes);
+  for (record::batch_cursor batches{content}; auto batch = batches.next();)
+    if (auto marker = record::marker_of(*batch))
+      outcomes.emplace(marker->producer, marker->commits);
+  return outcomes;
+}
+
 } // namespace
 
 CAF_TEST(a repair either keeps its objects or is refused however late its commit comes) {
@@ -87,6 +100,63 @@ CAF_TEST(a repair either keeps its objects or is refused however late its commit
     CAF_CHECK(!rig.plan());
   }
   CAF_CHECK_GREATER(applied, 0);
+}
+
+CAF_TEST(a repair ends the transactions whose markers are lost with their own outcomes) {
+  for (auto commits : {false, true}) {
+    for (auto lost_records : {0, 3}) {
+      repaired_rig rig;
+      // Each open transaction ends an upload inside the one before it.
+      rig.write_in_transaction(1, 1);
+      rig.write_in_transaction(2, 1);
+      rig.write_in_transaction(3, 1);
+      rig.write_in_transaction(4, 1);
+      rig.end_transaction(1, true);
+      rig.end_transaction(2, commits);
+      rig.end_transaction(3, false);
+      rig.pass(2'000);
+      const auto base = rig.state().end;
+      rig.write(lost_records);
+      rig.write_in_transaction(5, 1);
+      rig.end_transaction(4, true);
+      rig.pass(2'000);
+      const auto end = rig.state().end;
+      rig.end_transaction(5, true);
+      rig.upload(1);
+      rig.settle();
+      rig.remove_local(rig.state().end);
+      rig.bucket.drop(rig.data_key(1));
+      // The objects of a repair that is never committed do not hide the loss from the next one.
+      CAF_REQUIRE(rig.store(rig.plan().value()));
+      const auto plan = rig.plan().value();
+      CAF_REQUIRE(plan.lost == (std::vector<offset_range>{{base, end}}));
+      CAF_CHECK(outcomes_in_gap(plan)
+                == (std::map<producer_id, bool>{
+                    {rig.transactional(1), true}, {rig.transactional(2), commits}, {rig.transactional(3), false}}));
+    }
+  }
+}
+
+CAF_TEST(a small gap leaves out the markers that follow it anyway) {
+  repaired_rig rig;
+  for (auto producer : {1, 2, 3, 4})
+    rig.write_in_transaction(producer, 1);
+  rig.end_transaction(3, true);
+  rig.write_in_transaction(5, 1);
+  rig.end_transaction(1, true);
+  rig.end_transaction(2, true);
+  for (auto producer : {4, 5}) {
+    rig.pass(2'000);
+    rig.end_transaction(producer, true);
+  }
+  rig.upload(1);
+  rig.settle();
+  rig.remove_local(rig.state().end);
+  rig.bucket.drop(rig.data_key(1));
+  const auto plan = rig.repair();
+  CAF_REQUIRE(plan.lost == (std::vector<offset_range>{{offset{3}, offset{5}}}));
+  CAF_CHECK(outcomes_in_gap(plan).contains(rig.transactional(3)));
+  CAF_CHECK(!rig.plan());
 }
 
 CAF_TEST(a partition that the last release has rolled back gets all its records again) {
