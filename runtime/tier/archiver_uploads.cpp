@@ -12,6 +12,20 @@ constexpr std::size_t upload_read_bytes = 1 * limits::mib;
 /// Well below the sequences that `tier attach` skips to stay above the last commits of another history.
 constexpr std::uint64_t rewrite_pauses_max = 250;
 
+/// Where an object that begins at `from` must end, so that retention removes its segments within `span_ms` of each
+/// other. An object is removed whole, and a backlog of months would otherwise keep expired records for months.
+offset end_by_age(const storage::partition_log& log, offset from, bool counts_from_write, std::int64_t span_ms) {
+  auto start_at = [&](std::int64_t time_ms) {
+    return log.retained_start({0, -1, counts_from_write}, timestamp_ms{time_ms}, log.flushed_end());
+  };
+  std::int64_t kept_ms = 0; // the last time at which a retention of 0 keeps `from`
+  for (auto step_ms = std::int64_t{1} << 48; step_ms > 0; step_ms /= 2)
+    if (start_at(kept_ms + step_ms) <= from)
+      kept_ms += step_ms;
+  const auto end = start_at(kept_ms + span_ms);
+  return from < end && end < log.flushed_end() ? end : offset{INT64_MAX};
+}
+
 } // namespace
 
 struct archiver::upload {
@@ -23,6 +37,7 @@ struct archiver::upload {
   bool is_rewrite = false;
   offset commit_end{0}; ///< no commit ends below it
   offset limit{0};
+  offset object_end{INT64_MAX}; ///< no read is limited to it, because it may lie behind a gap
   std::optional<object_builder> builder{};
   std::shared_ptr<void> memory{};
   std::size_t aborted_count = 0; ///< before the builder's first read
@@ -127,6 +142,8 @@ void archiver::continue_upload(const upload_ptr& work) {
                      }));
   } else if (work->wants_data && draft.end() < goal_.stable_end) {
     work->limit = goal_.stable_end;
+    if (state_->kind == tier_kind::backup && !goal_.is_compacted)
+      work->object_end = end_by_age(log_, draft.end(), goal_.retention.counts_from_write, options.grace_ms());
     auto size_bytes = std::clamp<std::size_t>(log_.size_above(draft.end()).estimated_bytes, options.object_bytes / 16,
                                               options.object_bytes);
     partition_.reserve(size_bytes, pacer_.then<std::shared_ptr<void>>([this, work](std::shared_ptr<void> memory) {
@@ -151,7 +168,7 @@ void archiver::read_more(const upload_ptr& work) {
   auto& builder = *work->builder;
   if (builder.end() < log_.log_start()) // deleted meanwhile, and so are the entries of their aborted transactions
     return;
-  if (builder.end() >= work->limit || builder.size_bytes() >= ports_.options.object_bytes) {
+  if (builder.end() >= std::min(work->limit, work->object_end) || builder.size_bytes() >= ports_.options.object_bytes) {
     // Otherwise compaction has forgotten a transaction whose records may have been read, and the upload starts again.
     if (work->count_aborted(log_) >= work->aborted_count)
       put_object(work);
@@ -161,6 +178,8 @@ void archiver::read_more(const upload_ptr& work) {
   partition_.read(builder.end(), work->limit, max_bytes,
                   pacer_.then<std::vector<bytes>>([this, work](const std::vector<bytes>& slices) {
                     for (const auto& slice : slices) {
+                      if (work->builder->end() >= work->object_end)
+                        break;
                       work->builder->add(slice);
                       work->draft.follow_transactions(slice);
                     }

@@ -74,6 +74,23 @@ CAF_TEST(the backup follows the start of the log even past its own end) {
   CAF_CHECK(store_equals_log() && keys() == reachable());
 }
 
+CAF_TEST(the backup of an old backlog keeps no record of an expired segment) {
+  options.object_bytes = 1'000'000;
+  bucket.faults.is_down = true;
+  for (const auto age_days : {3, 2, 1})
+    write(50, clock.wall().value() - age_days * day_ms);
+  bucket.faults = {};
+  settle();
+  const auto uploaded = keys(".data");
+  CAF_CHECK(store_equals_log() && uploaded.size() < log.segment_count());
+  const auto start = log.retained_start({.age_ms = 5 * day_ms / 2}, clock.wall(), log.log_end());
+  CAF_REQUIRE(start > offset{0});
+  remove_local(start);
+  settle();
+  CAF_CHECK_EQUAL(keys(".data").size() + 1, uploaded.size());
+  CAF_CHECK(store_equals_log() && keys() == reachable());
+}
+
 CAF_TEST(tiering takes the objects of the backup over) {
   write(600);
   settle();
