@@ -1,7 +1,9 @@
 #include "actors/operations/actor_obstacles.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 namespace troupe::operations {
@@ -23,6 +25,21 @@ std::string describe_full_disks(admin_client& admin) {
     if (broker.sickness_cause == "full_disk")
       nodes.push_back(broker.id);
   return full_disks_text(nodes);
+}
+
+std::string describe_restore_hold(admin_client& admin, const metadata::actor_definition& actor) {
+  if (!admin_requests::has_unfinished_restore(admin).value_or(false))
+    return {};
+  const auto overview = admin_requests::describe_tiers(admin, std::vector<std::string>{});
+  if (!overview)
+    return {};
+  std::set<std::string> own{metadata::held_actor_entry(actor.name)};
+  for (const auto& topic : metadata::topics_used_by(actor))
+    own.insert(metadata::held_topic_entry(topic));
+  for (const auto& [command, entries] : overview->restores)
+    if (std::ranges::find_first_of(own, entries) != own.end())
+      return "actor " + actor.name + ": it stays stopped until `" + command + "` has finished; see `troupe status`";
+  return {};
 }
 
 std::vector<std::string> actor_obstacles(const metadata::actor_definition& actor,

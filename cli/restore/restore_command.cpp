@@ -142,6 +142,15 @@ int abandon_unfinished(const restore_arguments& arguments, const streams& to, ad
     to.err << abandonment_text(*plan);
   if (changes && !arguments.is_confirmed && !ask_for_yes(to, admin, "Type yes to abandon this: "))
     return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
+  if (changes && !arguments.is_confirmed) {
+    // A restore that was still running may have finished, or have created topics whose actors must now be paused.
+    const auto current = operations::plan_abandonment(admin);
+    if (!current)
+      return report(to, current.error());
+    if (current->restores != plan->restores || current->paused_actors != plan->paused_actors)
+      return report(to, "nothing was changed, because a restore has gone on while the prompt was waiting; run the "
+                        "command again to see what is left");
+  }
   if (const auto done = changes ? operations::abandon_restores(admin, *plan) : result<void>{}; !done)
     return report(to, done.error());
   if (arguments.is_json)

@@ -175,7 +175,9 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   const auto letters = waiting.value_or(0);
   const auto is_unknown = !waiting && actor->may_have_letters() && admin_requests::is_unavailable(waiting.error());
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
-  const auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
+  auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
+  if (auto hold = operations::describe_restore_hold(admin, *actor); !hold.empty())
+    problems.push_back(std::move(hold));
   status["problems"] = problems;
   const auto runs_script = operations::known_traits(*actor, *workers).value_or(handler_traits{}).runs_script;
   text_table configs;
@@ -212,9 +214,12 @@ int request_control(const actor_arguments& arguments, const streams& to, admin_c
   to.out << (arguments.is_json ? to_line(json{{"name", arguments.name}, {"requested", verb}})
                                : "actor " + arguments.name + ": " + verb + (arguments.is_dry_run ? " would be" : "")
                                      + " requested\n");
-  if (Control == admin_requests::actor_control::pause)
-    if (const auto note = operations::read_traits(admin, arguments.name).pause_note; !note.empty())
-      to.err << "note: " << note << '\n';
+  auto describe_hold = [&](const auto& actor) { return operations::describe_restore_hold(admin, actor); };
+  const auto note = Control == admin_requests::actor_control::pause
+                        ? operations::read_traits(admin, arguments.name).pause_note
+                        : admin_requests::find_actor(admin, arguments.name).map(describe_hold).value_or("");
+  if (!note.empty())
+    to.err << "note: " << note << '\n';
   return exit_done;
 }
 

@@ -29,7 +29,9 @@ public:
     if (operations::monotonic_ms() < due_ms_)
       return;
     if (const auto workers = admin_requests::list_workers(impatient_).map(worker::with_record_text)) {
-      const auto found = operations::actor_obstacles(actor, *workers, operations::describe_full_disks(impatient_));
+      auto found = operations::actor_obstacles(actor, *workers, operations::describe_full_disks(impatient_));
+      if (auto hold = operations::describe_restore_hold(impatient_, actor); !hold.empty())
+        found.push_back(std::move(hold));
       for (const auto& one : found)
         if (std::ranges::count(reported_, one) == 0)
           report(to_, "still waiting: " + one);

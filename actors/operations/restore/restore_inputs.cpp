@@ -90,6 +90,14 @@ result<std::string> topic_config_value(admin_client& admin, const std::string& t
   });
 }
 
+result<bool> compacts_by_default(admin_client& admin, const admin_client::cluster_info& cluster) {
+  const admin_client::resource broker{admin_client::resource_type::broker, std::to_string(cluster.controller)};
+  return admin.describe_configs(broker).map([](const std::vector<admin_client::config_entry>& configs) {
+    const auto found = std::ranges::find(configs, "log.cleanup.policy", &admin_client::config_entry::name);
+    return found != configs.end() && found->value.value_or("").find("compact") != std::string::npos;
+  });
+}
+
 /// Only for the plan: the leaders decide later. Retention and deletions raise only the start, so an end at 0 means that
 /// nothing was ever committed.
 result<bool> is_unused_topic(admin_client& admin, const std::string& topic) {
@@ -126,8 +134,9 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
   auto deleted_acls = deleted_users.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "acl"); });
   auto deleted_topics =
       deleted_acls.and_then([&](const auto&) { return admin_requests::names_deleted(admin, "topic"); });
-  if (!deleted_topics)
-    return fail(std::move(deleted_topics));
+  auto compacts = deleted_topics.and_then([&](const auto&) { return compacts_by_default(admin, cluster); });
+  if (!compacts)
+    return fail(std::move(compacts));
   std::map<std::string, std::string> held_entries;
   for (const auto& [command, entries] : tiers->restores)
     for (const auto& entry : entries)
@@ -142,7 +151,8 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
                         .deleted_acls = std::move(*deleted_acls),
                         .deleted_topics = std::move(*deleted_topics),
                         .records_restores = tiers->records_restores,
-                        .held_entries = std::move(held_entries)};
+                        .held_entries = std::move(held_entries),
+                        .compacts_by_default = *compacts};
 }
 
 result<std::string> restored_from(admin_client& admin, const std::string& topic) {

@@ -70,6 +70,7 @@ struct restore_target {
   bool records_restores = true;                          ///< from metadata.version 16 on
   /// Of unfinished restores, each with the command that finishes it; see metadata/restore_holds.hpp.
   std::map<std::string, std::string> held_entries{};
+  bool compacts_by_default = false;
 };
 
 enum class topic_action : std::uint8_t {

@@ -158,7 +158,17 @@ struct topic_remarks {
   std::vector<std::string> not_uploaded;
   std::vector<std::string> default_retention;
   std::vector<std::string> kept_retention;
+  std::vector<std::string> kept_policy;
   std::vector<std::string> replaced;
+
+  /// A topic that the source did not compact would lose all but the last record of each key.
+  void keep_policy(const metadata::metadata_image& source, const restore_target& target, topic_plan& topic) {
+    const auto* original = source.find_topic(topic.source_id);
+    if (target.compacts_by_default && original != nullptr
+        && cleanup_policy_of(source, *original).find("compact") == std::string::npos
+        && topic.configs.emplace("cleanup.policy", "delete").second)
+      kept_policy.push_back(topic.name);
+  }
 
   /// Sets the source's default on the topic if the target's would delete records earlier.
   void keep_retention(const metadata::metadata_image& source, const restore_target& target, topic_plan& topic) {
@@ -202,6 +212,7 @@ struct topic_remarks {
     note("these topics have nothing in the store, so they come back empty", not_uploaded);
     note("these topics get the source's default retention as a config, because this cluster's is shorter",
          kept_retention);
+    note("these topics get cleanup.policy=delete as a config, because this cluster's default compacts", kept_policy);
     note("these topics set no retention.ms, so this cluster's default deletes their older records", default_retention);
   }
 };
@@ -241,6 +252,7 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
     }
     if (topic.action == topic_action::create) {
       remarks.add(*plan.snapshot.image, topic);
+      remarks.keep_policy(*plan.snapshot.image, target ? *target : unlimited, topic);
       remarks.keep_retention(*plan.snapshot.image, target ? *target : unlimited, topic);
     }
     plan.topics.push_back(std::move(topic));

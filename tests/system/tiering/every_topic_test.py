@@ -53,6 +53,18 @@ def the_cleanup_policy_of_the_source_file_comes_back():
 
 
 @cases.case
+def the_default_of_the_target_compacts_no_restored_topic():
+    store = new_store()
+    with StoreCluster(store) as source:
+        filled(source, "orders")
+        filled(source, "clicks", TIERED)
+    with StoreCluster(store, log_cleanup_policy='"compact"') as target:
+        check_contains(" ".join(target.restore()["notes"]), "default compacts: clicks, orders")
+        found = [target.configs(topic)["cleanup.policy"] for topic in ("clicks", "orders")]
+        check_equal(found, ["delete", "delete"], "the policies")
+
+
+@cases.case
 def a_deleted_topic_comes_back():
     with StoreCluster(new_store(), remote_deletion_delay_ms='"1h"') as brokers:
         expected = filled(brokers, "orders")

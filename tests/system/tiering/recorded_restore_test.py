@@ -2,6 +2,8 @@
 
 import json
 
+import manual
+import node
 import process
 import report
 from backups import DATA_BYTE, StoreCluster, flip_byte, new_store
@@ -77,6 +79,8 @@ def an_unfinished_restore_outlasts_a_restart_until_it_is_run_again():
         await_status(target, 1, "finish it with `troupe restore --cluster=")
         process.wait_until(lambda: error_of_write(target) == NOT_ENOUGH_REPLICAS, 30, "a refused write", step_s=0.1)
         await_actors(target, "paused", "count")
+        for verb in ("describe", "resume"):
+            check_contains(target.run("actor", verb, "count").text, "stays stopped until `troupe restore")
         member = target.members[0]
         process.wait_until(lambda: "once the restore has finished" in member.log_text(), 30, "the file", step_s=0.1)
         check("later" not in target.run("topic", "list").out, "the node has created a topic during the restore")
@@ -100,6 +104,18 @@ def an_abandoned_restore_pauses_the_actors_that_lack_their_offsets():
         check_contains(target.run("restore", "--abandon").out, "No restore is unfinished")
         process.wait_until(lambda: error_of_write(target) == 0, 60, "a write", step_s=0.1)
         await_actors(target, "paused", "count")
+
+
+@cases.case
+def a_restore_that_goes_on_during_the_prompt_is_not_abandoned():
+    store, damaged = lost_cluster("count")
+    with declaring(StoreCluster(store), actors_on_orders("count")) as target:
+        await_actors(target, "running", "count")
+        target.restore_with_late_damage(damaged)
+        flip_byte(damaged, DATA_BYTE)
+        command = manual.Command(f"{node.BINARY} restore --config {target.file} --abandon")
+        check_contains(manual.Terminal(target.folder).confirm(command, target.restore, code=1), "has gone on")
+        await_actors(target, "running", "count")
 
 
 @cases.case
