@@ -21,6 +21,7 @@ FLAGS = [
     "-w",
     "-I.",
     "-Iinclude",
+    "-isystem/usr/include/postgresql",
     "-DSPDLOG_COMPILED_LIB",
     "-DSPDLOG_FMT_EXTERNAL",
     '-DTROUPE_VERSION=""',

@@ -34,7 +34,7 @@ std::optional<sink_positions::value_type> decode_sink_position(const schema::jso
       return std::nullopt;
     position.refused.emplace(*offset, member.text);
   }
-  return sink_positions::value_type{{*topic, *partition}, std::move(position)};
+  return sink_positions::value_type{sink_positions::key_type{*topic, *partition}, std::move(position)};
 }
 
 std::string lost_rows_problem(std::vector<std::string> rewinds, const std::string& actor) {

@@ -7,6 +7,7 @@
 #include "runtime/base/text.hpp"
 
 #include <cstdlib>
+#include <filesystem>
 
 namespace troupe::builtin {
 
