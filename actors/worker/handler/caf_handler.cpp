@@ -6,12 +6,15 @@
 #include "actors/scheduler/worker_count.hpp"
 #include "actors/worker/handler/registry_link.hpp"
 
+#include <spdlog/spdlog.h>
+
 namespace troupe::worker {
 
 /// In the context of a caf::error, after its text.
 struct thrown_exception {
   std::exception_ptr what;
   bool ends_actor = false;
+  bool is_before_behavior = false; ///< the actor was still initializing, so no record is to blame
 };
 
 } // namespace troupe::worker
@@ -21,7 +24,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::thrown_exception)
 namespace troupe {
 
 void pass_exceptions(caf::scheduled_actor* self) {
-  self->set_exception_handler([](caf::scheduled_actor*, std::exception_ptr& thrown) {
+  self->set_exception_handler([](caf::scheduled_actor* actor, std::exception_ptr& thrown) {
     std::string text = "the handler threw an exception that is not a std::exception";
     try {
       std::rethrow_exception(thrown);
@@ -30,7 +33,10 @@ void pass_exceptions(caf::scheduled_actor* self) {
     } catch (...) {
       thrown = std::make_exception_ptr(std::runtime_error{text});
     }
-    return caf::make_error(caf::sec::runtime_error, text, worker::thrown_exception{thrown, true});
+    const auto is_before_behavior = !actor->has_behavior();
+    if (is_before_behavior) // CAF rejects the waiting requests without this reason
+      spdlog::error("a CAF actor has thrown before it returned its behavior: {}", text);
+    return caf::make_error(caf::sec::runtime_error, text, worker::thrown_exception{thrown, true, is_before_behavior});
   });
 }
 
@@ -88,6 +94,31 @@ std::string missing_handler_error(const metadata::actor_definition& actor, std::
   const auto type = actor.type.empty() ? "" : " '" + actor.type + "'";
   return "the CAF actor" + type + " has no handler for (" + std::string{first_parameter}
          + ", troupe::context&): add one with exactly these two parameters to its behavior";
+}
+
+bool holds_exception(const caf::error& failure) {
+  return failure && failure.context().match_elements<std::string, thrown_exception>();
+}
+
+std::string failure_text(const caf::actor_system& system, const caf::error& failure) {
+  if (!failure)
+    return "the handler actor exited";
+  if (holds_exception(failure)
+      || (failure == caf::sec::runtime_error && failure.context().match_elements<std::string>()))
+    return failure.context().get_as<std::string>(0);
+  if (failure == caf::sec::unexpected_response)
+    return "a request of the CAF actor got a response of other types than its continuation takes";
+  if (failure == caf::sec::unexpected_message)
+    return "the CAF actor has sent a request to an actor that has no handler for it";
+  if (failure == caf::sec::request_receiver_down)
+    return "the CAF actor, or an actor that it has asked, had already ended";
+  return system.render(failure);
+}
+
+/// Two of CAF's codes have a meaning of their own in finish_call(): a response, and a missing handler. This keeps an
+/// error from a request of the actor itself from being taken for either.
+caf::error as_plain_failure(const caf::actor_system& system, const caf::error& failure) {
+  return holds_exception(failure) ? failure : caf::make_error(caf::sec::runtime_error, failure_text(system, failure));
 }
 
 } // namespace
@@ -171,7 +202,7 @@ void caf_handler::closed(const window& done, context& in) {
 }
 
 void caf_handler::ask(const caf::message& arguments, context& in) {
-  if (!actor_) // it has ended by throwing retry_later
+  if (!actor_) // it has ended during its last call
     spawn();
   is_awaited_ = true;
   refusals_before_ = schema_refusals();
@@ -181,8 +212,10 @@ void caf_handler::ask(const caf::message& arguments, context& in) {
       on_response(outcome);
   };
   const actor_callback resume{host_.self, caf::behavior{[respond] { respond({}); }, respond}};
-  auto on_end = [resume, &progress = state_.progress](caf::message response) {
+  auto on_end = [resume, &progress = state_.progress, &system = host_.self->system()](caf::message response) {
     progress.is_between_turns = true;
+    if (response.match_elements<caf::error>() && response.get_as<caf::error>(0) == caf::sec::unexpected_response)
+      response = caf::make_message(as_plain_failure(system, response.get_as<caf::error>(0)));
     resume.call(std::move(response));
   };
   turn_ = std::make_shared<caf_turn>(std::move(on_end), is_starting_);
@@ -204,13 +237,13 @@ void caf_handler::on_response(caf::error outcome) {
 void caf_handler::on_down(const caf::down_msg& down) {
   if (down.source != actor_)
     return;
-  const std::string exited = "the handler actor exited";
   if (is_awaited_) {
-    const auto why = down.reason ? down.reason : caf::make_error(caf::sec::runtime_error, exited);
+    const auto why = as_plain_failure(host_.self->system(), down.reason);
+    actor_ = nullptr;
     turn_->fail(why);
     return on_response(why);
   }
-  idle_error_ = down.reason ? host_.self->system().render(down.reason) : exited;
+  idle_error_ = failure_text(host_.self->system(), down.reason);
   // There may be no further record to reveal it.
   if (state_.settings.has_stores && (state_.settings.definition.inputs.empty() || state_.progress.has_late_use)) {
     state_.progress.has_turn = true;
@@ -248,14 +281,16 @@ void caf_handler::finish_call(context& in) {
 }
 
 void caf_handler::throw_failure(const caf::error& outcome) {
-  if (const auto& details = outcome.context(); details.match_elements<std::string, thrown_exception>()) {
-    const auto& thrown = details.get_as<thrown_exception>(1);
-    if (thrown.ends_actor)
+  const auto* thrown = holds_exception(outcome) ? &outcome.context().get_as<thrown_exception>(1) : nullptr;
+  if (thrown != nullptr && !thrown->is_before_behavior) {
+    if (thrown->ends_actor)
       caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
-    std::rethrow_exception(thrown.what);
+    std::rethrow_exception(thrown->what);
   }
-  const auto text = host_.self->system().render(outcome);
-  if (schema_refusals() != refusals_before_)
+  // A record that no actor has seen must not become a dead letter.
+  const auto is_unseen = thrown != nullptr || outcome == caf::sec::request_receiver_down;
+  const auto text = is_unseen && idle_error_ ? *idle_error_ : failure_text(host_.self->system(), outcome);
+  if (is_unseen || schema_refusals() != refusals_before_)
     state_.stores.note_fault({text});
   throw std::runtime_error{text};
 }

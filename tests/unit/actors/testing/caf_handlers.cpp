@@ -93,6 +93,26 @@ caf::behavior uses_context_late(caf::event_based_actor* self) {
           [](int number) { return number; }};
 }
 
+/// Its helper takes a number, and responds with text. The record says which mistake to make.
+caf::behavior misuses_helper(caf::event_based_actor* self) {
+  const auto helper = self->spawn([] { return caf::behavior{[](int) { return std::string{"text"}; }}; });
+  return {[self, helper](const message& input, context&) {
+    auto done = self->make_response_promise();
+    const auto finish = [done](int) mutable { done.deliver(caf::unit); };
+    if (input.value() == "request")
+      self->request(helper, 1s, 1.5).then(finish);
+    else if (input.value() == "response")
+      self->request(helper, 1s, 1).then(finish);
+    else if (input.value() == "passed on")
+      self->request(helper, 1s, 1).then(finish, [done](const caf::error& why) mutable { done.deliver(why); });
+    else
+      done.deliver(caf::unit);
+    return done;
+  }};
+}
+
+caf::behavior lacks_its_settings(caf::event_based_actor*) { throw std::runtime_error{"no settings"}; }
+
 constexpr auto test_start_ms = 1'800'000'000'000;
 
 } // namespace
@@ -161,6 +181,20 @@ CAF_TEST(the_use_of_a_context_after_its_call_fails_the_test) {
   test_handler tested{actor_handler(uses_context_late), {.outputs = {"out"}}};
   CHECK_CONTAINS(error_of([&] { tested.tell("ada", 1); }), "after its call had ended");
   CAF_CHECK(tested.sent("out").empty());
+}
+
+CAF_TEST(a_failed_request_to_a_helper_fails_only_its_own_call_and_says_why) {
+  test_handler tested{actor_handler(misuses_helper)};
+  for (const auto& mistake : {std::pair{"request", "to an actor that has no handler for it"},
+                              {"response", "other types than its continuation takes"},
+                              {"passed on", "other types than its continuation takes"}}) {
+    CHECK_CONTAINS(error_of([&] { tested.tell("ada", std::string{mistake.first}); }), mistake.second);
+    CAF_CHECK_EQUAL(error_of([&] { tested.tell("ada", "none"); }), "no error");
+  }
+}
+
+CAF_TEST(an_exception_before_the_behavior_reaches_the_test) {
+  CAF_CHECK_EQUAL(error_of([] { const test_handler tested{actor_handler(lacks_its_settings)}; }), "no settings");
 }
 
 CAF_TEST(the_version_of_a_program_is_one_short_printable_line) {
