@@ -160,7 +160,8 @@ def tidy(batch: list[str], new: list[str]) -> bool:
     entries = [cache_entry(unit, new) for unit in batch]
     source = WORK / f"{entries[0].name[:16]}.cpp"
     source.write_text(text := "".join(batch))
-    flags = [*FLAGS, f"-isystem{GENERATED}", f"-isystem{CONFIGURED}/generated"]
+    gcc_headers = output("gcc", "-print-file-name=include")[0]  # for backtrace.h
+    flags = [*FLAGS, f"-isystem{GENERATED}", f"-isystem{CONFIGURED}/generated", f"-idirafter{gcc_headers}"]
     done = subprocess.run(
         [*IDLE_PRIORITY, CLANG_TIDY, "--quiet", header_filter(text, new), str(source), "--", *flags],
         capture_output=True,

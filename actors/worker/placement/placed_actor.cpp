@@ -301,7 +301,7 @@ private:
     instance_status status{.actor = definition.name, .instance = number, .version = actor_->version()};
     if (definition.retiring)
       status.retiring_epoch = definition.restart_epoch;
-    auto history = make_history(definition, actor_->statuses->add(std::move(status)));
+    auto history = make_history(definition, actor_->statuses->add(status));
     auto& one = instances_[number] = {std::move(partitions), topics_.changelog_id(), history};
     one.tables = tables_.tables();
     one.homes = topics_.homes();

@@ -73,7 +73,7 @@ std::string error_of(Action action) {
 
 std::string problem_of(metadata::actor_configs options) {
   builtin::option_reader read{std::move(options)};
-  builtin::file_sink_options{read};
+  [[maybe_unused]] const builtin::file_sink_options checked{read};
   read.reject_unknown();
   return read.problems().empty() ? "" : read.problems().front().second;
 }
