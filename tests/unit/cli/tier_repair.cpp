@@ -139,13 +139,13 @@ CAF_TEST(a repair ends the transactions whose markers are lost with their own ou
 
 CAF_TEST(a small gap leaves out the markers that follow it anyway) {
   repaired_rig rig;
-  for (auto producer : {1, 2, 3, 4})
+  for (auto producer : {1, 2, 3, 4, 5}) // two offsets each
     rig.write_in_transaction(producer, 1);
-  rig.end_transaction(3, true);
-  rig.write_in_transaction(5, 1);
-  rig.end_transaction(1, true);
-  rig.end_transaction(2, true);
-  for (auto producer : {4, 5}) {
+  rig.end_transaction(4, true);
+  rig.write_in_transaction(6, 1);
+  for (auto producer : {1, 2, 3})
+    rig.end_transaction(producer, true);
+  for (auto producer : {5, 6}) {
     rig.pass(2'000);
     rig.end_transaction(producer, true);
   }
@@ -154,8 +154,8 @@ CAF_TEST(a small gap leaves out the markers that follow it anyway) {
   rig.remove_local(rig.state().end);
   rig.bucket.drop(rig.data_key(1));
   const auto plan = rig.repair();
-  CAF_REQUIRE(plan.lost == (std::vector<offset_range>{{offset{3}, offset{5}}}));
-  CAF_CHECK(outcomes_in_gap(plan).contains(rig.transactional(3)));
+  CAF_REQUIRE(plan.lost == (std::vector<offset_range>{{offset{8}, offset{11}}}));
+  CAF_CHECK(outcomes_in_gap(plan).contains(rig.transactional(4)));
   CAF_CHECK(!rig.plan());
 }
 
