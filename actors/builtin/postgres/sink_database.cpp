@@ -80,7 +80,7 @@ std::optional<postgres::target_description> sink_database::describe_table() {
     const auto found = connection_.execute(target_table_query, {needs_.name.quoted()});
     if (found.empty())
       return std::nullopt;
-    postgres::target_table described{{found.text(0, 0), found.text(0, 1)}, describe_columns(), found.is_true(0, 6)};
+    postgres::target_table described{{found.text(0, 0), found.text(0, 1)}, describe_columns(), found.is_true(0, 7)};
     return postgres::target_description{.table = std::move(described),
                                         .is_table = found.is_true(0, 2),
                                         .is_unlogged = found.is_true(0, 3),

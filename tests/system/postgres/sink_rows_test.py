@@ -101,6 +101,18 @@ def a_deletion_does_not_cascade_to_a_row_that_has_moved_before(version=None):
 
 
 @cases.case
+def writes_and_deletions_that_alternate_share_their_statements():
+    counter = """CREATE SEQUENCE statements; GRANT ALL ON statements TO troupe;
+        CREATE FUNCTION tally() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN PERFORM nextval('statements'); RETURN NULL; END$$;
+        CREATE TRIGGER tally AFTER INSERT OR DELETE ON sales EXECUTE FUNCTION tally()"""
+    with Report(SALES + counter) as report:
+        report.apply()
+        report.send(sale(1), (1, None), sale(2), (2, None), sale(3))
+        report.expect_ids([3])
+        check_equal(report.sql("SELECT last_value FROM statements"), "2", "the statements")
+
+
+@cases.case
 def keys_are_compared_as_their_index_does(version=None):
     schema = """CREATE SCHEMA "Ext"; GRANT USAGE ON SCHEMA "Ext" TO troupe;
         CREATE EXTENSION ltree SCHEMA "Ext"; CREATE EXTENSION citext SCHEMA "Ext"; CREATE TYPE mood AS ENUM ('glad');
