@@ -42,7 +42,11 @@ SECTIONS = {
     "Other": "",
 }
 # The labels of metrics that have no sample in a healthy cluster.
-UNSAMPLED = {"troupe_actor_restarts_total": ["supervisor", "actor"], "troupe_producer_recent_states": ["user"]}
+UNSAMPLED = {
+    "troupe_actor_restarts_total": ["supervisor", "actor"],
+    "troupe_producer_recent_states": ["user"],
+    "troupe_placed_actor_gauge": ["actor", "name"],
+}
 
 
 @dataclasses.dataclass
@@ -143,7 +147,7 @@ def add_metrics(text: str, found: dict[str, Metric]) -> None:
 def metrics_in_sources() -> set[str]:
     sources = [path for folder in ("actors", "runtime") for path in (node.ROOT / folder).rglob("*.[ch]pp")]
     names = {name for path in sources for name in re.findall(r'"(troupe_\w*[a-z])"', path.read_text())}
-    return names - {"troupe_own_type"}  # an option of actors
+    return names - {"troupe_own_type", "troupe_positions"}  # an option of actors, and a table of postgres_sink
 
 
 def section_of(name: str) -> str:
