@@ -433,6 +433,10 @@ consumer_internal::behavior_type consumer_state::behavior() {
       [](const epoch_end_reply&) {},
       [this](consumer_overdue) { end(); },
       [this](consumer_review) { review(); },
+      [this](consumer_rest m) {
+        core_->rest_until(now_ms() + m.duration_ms);
+        step();
+      },
       [this](partitions_assigned& m) {
         group_->on_assigned(std::move(m));
         step();

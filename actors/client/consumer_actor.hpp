@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/client/consumer_group.hpp"
+#include "actors/client/consumer_rest.hpp"
 #include "actors/interface/broker_view.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -24,7 +25,7 @@ struct consumer_review {};
 using consumer_internal = group_consumer_actor::extend_with<group_listener>::extend<
     caf::reacts_to<view_update>, caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>,
     caf::reacts_to<fetch_wakeup>, caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>,
-    caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
+    caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>, caf::reacts_to<consumer_rest>>;
 
 class consumer_state {
 public:

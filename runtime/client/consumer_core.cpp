@@ -232,14 +232,18 @@ void consumer_core::advance(std::int64_t now_ms) {
   }
   look_at_dirty(now_ms);
   hand_out(now_ms);
-  ask(now_ms);
+  if (rests_until_ms_ <= now_ms) {
+    rests_until_ms_.reset();
+    ask(now_ms);
+  }
 }
 
 std::optional<std::int64_t> consumer_core::due_at_ms() const noexcept {
-  auto overdue = has_handler_ ? ledger_.overdue_at_ms() : std::nullopt;
-  if (is_closed_ || !due_at_ms_)
-    return overdue;
-  return overdue ? std::min(*overdue, *due_at_ms_) : due_at_ms_;
+  auto earliest = has_handler_ ? ledger_.overdue_at_ms() : std::nullopt;
+  for (const auto& at_ms : {due_at_ms_, rests_until_ms_})
+    if (at_ms && !is_closed_)
+      earliest = std::min(earliest.value_or(*at_ms), *at_ms);
+  return earliest;
 }
 
 } // namespace troupe::client

@@ -54,6 +54,8 @@ public:
 
   void seek(lane_id which, start_point to);
   void pause(lane_id which, bool paused);
+  /// Asks no partition for anything before that time. What has arrived is still handed out.
+  void rest_until(std::int64_t at_ms) noexcept { rests_until_ms_ = at_ms; }
   /// See partition_reader.
   void hold(lane_id which, bool held);
   void stop(lane_id which, error why);
@@ -112,6 +114,7 @@ private:
   bool has_handler_ = false;
   bool is_closed_ = false;
   std::optional<std::int64_t> due_at_ms_;
+  std::optional<std::int64_t> rests_until_ms_;
   std::vector<fetch_order> fetch_orders_;
   std::vector<offset_order> offset_orders_;
   std::vector<delivery_item> deliveries_;

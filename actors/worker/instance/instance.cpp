@@ -1,5 +1,6 @@
 #include "actors/worker/instance/instance.hpp"
 
+#include "actors/client/consumer_rest.hpp"
 #include "actors/client/producer_actor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
@@ -111,6 +112,8 @@ private:
       self_->send(input_reader_, client::batch_done{batch->id});
     else if (const auto* flow = std::get_if<effect::regulate_input>(&next))
       regulate(*flow);
+    else if (const auto* rest = std::get_if<effect::rest_input>(&next))
+      caf::anon_send(caf::actor_cast<caf::actor>(input_reader_), client::consumer_rest{rest->duration_ms});
     else if (std::holds_alternative<effect::release_outputs>(next))
       write_outputs_and_changes();
     else if (const auto* due = std::get_if<effect::commit>(&next))

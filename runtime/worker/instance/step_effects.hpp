@@ -61,6 +61,10 @@ struct release_batch {
   std::uint64_t id = 0;
 };
 using regulate_input = flow_change;
+/// Fetch nothing for this long, instead of what an earlier such effect has said.
+struct rest_input {
+  std::int64_t duration_ms = 0;
+};
 /// The handler knows the partitions of the last stream_machine::assign(), and its earlier work is committed.
 struct confirm_assignment {
   start_offsets starts{};
@@ -83,6 +87,6 @@ using step_effect =
     std::variant<effect::run_step, effect::prepare, effect::interrupt_step, effect::write_outputs, effect::drop_handler,
                  effect::commit, effect::record_crash, effect::warn, effect::end, effect::release_batch,
                  effect::regulate_input, effect::confirm_assignment, effect::serve_reads, effect::acknowledge,
-                 effect::drain_queue, effect::release_outputs>;
+                 effect::drain_queue, effect::release_outputs, effect::rest_input>;
 
 } // namespace troupe::worker

@@ -199,6 +199,20 @@ void step_machine::note_commit_time() {
   rests_until_ = seen_.now + rests * std::max<std::int64_t>(last_commit_ms_, 1);
 }
 
+void step_machine::pace_input() {
+  if (has_readers_ || has_replies_)
+    return serve_caller(seen_.now);
+  if (!settings_.commits_when_idle || work_ == 0 || !is_caught_up())
+    return;
+  if (const auto rest_ms = pacer_.begin_commit(seen_.now, work_); rest_ms > 0)
+    emit(effect::rest_input{rest_ms});
+}
+
+void step_machine::serve_caller(steady_instant now) {
+  if (pacer_.serve_caller(now))
+    emit(effect::rest_input{0});
+}
+
 bool step_machine::checkpoint() {
   if (!has_uncommitted()) {
     is_commit_due_ = has_replies_ = false;
@@ -208,7 +222,10 @@ bool step_machine::checkpoint() {
     run({step_kind::flush});
     return true;
   }
-  checkpoint_since_ = checkpoint_since_.value_or(seen_.now);
+  if (!checkpoint_since_) {
+    checkpoint_since_ = seen_.now;
+    pace_input();
+  }
   if (seen_.has_held_outputs) {
     request_commit(); // the store changes are written with the outputs, so no step may run before their commit
     emit(effect::release_outputs{});
@@ -224,6 +241,7 @@ std::int64_t step_machine::caller_patience_ms() const { return std::max(read_pat
 
 void step_machine::request_read(steady_instant now) {
   has_readers_ = true;
+  serve_caller(now);
   if (is_busy_)
     commit_by(now + caller_patience_ms());
 }

@@ -14,6 +14,7 @@
 
 #include "runtime/worker/failures/instance_history.hpp"
 #include "runtime/worker/failures/trial_gate.hpp"
+#include "runtime/worker/instance/input_pacer.hpp"
 #include "runtime/worker/instance/step_effects.hpp"
 
 namespace troupe::worker {
@@ -176,6 +177,8 @@ private:
   bool run_timers();
   void commit_when_idle();
   void note_commit_time();
+  void pace_input();
+  void serve_caller(steady_instant now);
   std::int64_t caller_patience_ms() const;
   void back_off(const handler_step& step);
   void show_need_of_operator(bool is_needed);
@@ -212,6 +215,7 @@ private:
   std::int64_t last_commit_ms_ = 0; ///< how long it took
   std::int64_t work_ = 0;           ///< the records and timers with an effect since the last commit
   std::optional<steady_instant> rests_until_;
+  input_pacer pacer_;
   bool is_commit_due_ = false;
   bool is_committing_ = false;
   bool has_readers_ = false;

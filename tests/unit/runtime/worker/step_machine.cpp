@@ -90,6 +90,7 @@ struct scripted {
           (one.type == client::acknowledge_type::accept ? "accept " : "release ") + std::to_string(one.id - 1) + " ";
     return text + "acquire " + std::to_string(verdicts.acquires);
   }
+  std::string describe(effect::rest_input& rest) { return rest.duration_ms > 0 ? "rest" : "read on"; }
   std::string describe(auto&) { return ""; }
 
   std::shared_ptr<instance_history> history;
@@ -329,6 +330,26 @@ CAF_TEST(a queue that finishes handles what it has acquired) {
   CAF_CHECK_EQUAL(run.returns(1), "records 1");
   CAF_CHECK_EQUAL(run.returns(1), "accept 0 accept 1 acquire 0, stop");
   CAF_CHECK_EQUAL(run.returns(), "end");
+}
+
+CAF_TEST(an instance rests its input after a burst of commits until a caller waits) {
+  auto settings = step_settings_for(false);
+  settings.commits_when_idle = true;
+  running_instance one{settings, false};
+  for (std::int64_t next = 1; next <= input_pacer::first_burst + 1; ++next) {
+    one.receives(next - 1, 1);
+    one.returns(1);
+    CAF_REQUIRE(one.machine.add_notice({.what = client::partition_notice::kind::end_of_partition,
+                                        .topic = step_input.topic,
+                                        .partition = step_input.partition,
+                                        .next = offset{next}},
+                                       false));
+    CAF_CHECK_EQUAL(one.effects(),
+                    (next > input_pacer::first_burst ? "rest, commit " : "commit ") + std::to_string(next));
+    CAF_CHECK_EQUAL(one.committed(), "");
+  }
+  one.machine.request_read(one.seen.now);
+  CAF_CHECK_EQUAL(one.effects(), "read on");
 }
 
 CAF_TEST(an instance that has run out of input commits at once unless its last commit had company) {
