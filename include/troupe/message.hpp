@@ -61,12 +61,13 @@ public:
   /// The value of the last header with this name.
   std::optional<std::string_view> header(std::string_view name) const;
 
-  /// The same key, value, headers and timestamp, to send to another topic. It leaves out the header that makes it an
-  /// ask, and the idempotency key with its caller, or a second copy would be taken for a retry.
+  /// The same key, value, headers and timestamp, to send to another topic. It leaves out the record's cause, the header
+  /// that makes it an ask, and the idempotency key with its caller, or a second copy would be taken for a retry.
   outgoing_message forwarded() const {
     outgoing_message copy{record_.key, record_.value, headers(), timestamp_};
     std::erase_if(copy.headers, [](const message_header& one) {
-      return one.key == idempotency_header || one.key == caller_header || one.key == detail::ask_header;
+      return one.key == idempotency_header || one.key == caller_header || one.key == detail::ask_header
+             || one.key == cause_header;
     });
     return copy;
   }

@@ -52,6 +52,10 @@ constexpr std::string_view type_header = "troupe.type";
 constexpr std::string_view idempotency_header = "troupe.idempotency-key";
 /// The principal to whom the idempotency key belongs, such as User:alice.
 constexpr std::string_view caller_header = "troupe.caller";
+/// Of an actor's output: the actor, its version and the record that has caused it. See docs/tracing.md.
+constexpr std::string_view cause_header = "troupe.cause";
+/// Of a record that stems from a repair, and so may repeat an earlier one: the time of that repair in milliseconds.
+constexpr std::string_view repeat_header = "troupe.repeat";
 constexpr std::string_view traceparent_header = "traceparent";
 
 namespace detail {

@@ -84,6 +84,8 @@ constexpr std::array actor_option_rows{
     actor_choice("late.records", "drop,keep",
                  "Whether a record that is late for its windows or its join is kept as a dead letter. Without "
                  "dead_letter_topic, it goes to NAME-failed."),
+    actor_choice("causes", "true,false",
+                 "Whether each output names its cause in the header troupe.cause, which `troupe trace` follows."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -102,8 +104,8 @@ void visit_actor_members(Actor& a, Visitor visit) {
   }(a.type, a.inputs, a.outputs, a.replies, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart,
     a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.retry_for_ms,
     a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
-    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.on_gap, a.late_records, a.principal, a.paused, a.retiring,
-    a.restart_epoch, a.incarnation);
+    a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.on_gap, a.late_records, a.causes, a.principal, a.paused,
+    a.retiring, a.restart_epoch, a.incarnation);
 }
 
 template <class T>

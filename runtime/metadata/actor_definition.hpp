@@ -27,6 +27,7 @@ enum class actor_mode : std::uint8_t { stream, queue };
 enum class actor_store : std::uint8_t { automatic, memory, disk };
 enum class actor_late_records : std::uint8_t { drop, keep };
 enum class actor_timestamps : std::uint8_t { now, input };
+enum class actor_causes : std::uint8_t { named, omitted };
 enum class actor_on_gap : std::uint8_t { proceed, stop };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
@@ -78,6 +79,8 @@ struct actor_definition {
 
   /// Set while `troupe actor delete` waits for the instances to run retire(), which they do even if it is paused.
   bool retiring = false;
+
+  actor_causes causes = actor_causes::named;
 
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;

@@ -45,6 +45,7 @@ enum class metadata_level : std::int16_t {
   csv_headers = 16,            ///< a copy reads CSV without options.columns
   url_placeholders = 16,       ///< the URL of an http actor may have placeholders
   rolled_files = 16,           ///< a file_sink has options.directory or options.url
+  named_causes = 16,           ///< outputs, stored timers and calls name their cause, and actors have causes
   latest = 16,
 };
 

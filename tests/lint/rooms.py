@@ -502,6 +502,7 @@ ROOMS = {
 FOLDER_LAYERS = {
     "actors/worker": ["any_thread", "handler", "instance", "placement"],
     "runtime/worker": [
+        "causes",
         "state",
         "placement",
         "time",

@@ -376,6 +376,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return {errc::invalid_config, "max.wait.ms requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (actor->late_records == actor_late_records::keep && image().level() < metadata_level::late_letters)
       return {errc::invalid_config, "late.records requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
+    if (actor->causes == actor_causes::omitted && image().level() < metadata_level::named_causes)
+      return {errc::invalid_config, "causes requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (actor->retiring && image().level() < metadata_level::retiring_actors)
       return {errc::invalid_config, "retire() requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (known == actors.end() && actors.size() >= actors_max)
