@@ -298,7 +298,7 @@ struct node_options {
   // --- data directories: docs/disks.md ---
   std::string cordoned_log_dirs{}; ///< separated by commas, or *
 
-  // --- streams groups: docs/streams-groups.md ---
+  // --- streams groups: docs/consumer-groups.md#streams-groups ---
   std::int64_t group_streams_session_timeout_ms = 45'000;
   std::int64_t group_streams_min_session_timeout_ms = 45'000;
   std::int64_t group_streams_max_session_timeout_ms = 60'000;
