@@ -1,4 +1,4 @@
-"""The commands of docs/schema-tools.md, as they are written."""
+"""The commands of docs/schemas.md up to "In a cluster", as they are written."""
 
 import pathlib
 import re
@@ -9,20 +9,18 @@ import process
 from report import Cases, main
 
 cases = Cases("schema_manual")
-PAGE = "docs/schema-tools.md"
+GUIDE, _ = (manual.ROOT / "docs/schemas.md").read_text().split("\n## In a cluster\n")
 
 
 @cases.case
-def the_page_works_from_top_to_bottom():
+def the_guide_works_from_top_to_bottom():
     folder = pathlib.Path(process.workdir("manual"))
-    for name, content in re.findall(
-        r"Save this as `(.+?)`:\n\n```\w+\n(.*?)```", (manual.ROOT / PAGE).read_text(), re.S
-    ):
+    for name, content in re.findall(r"Save this as `(.+?)`:\n\n```\w+\n(.*?)```", GUIDE, re.S):
         (folder / name).write_text(content)
     terminal = manual.Terminal(
         folder, f"unset TROUPE_SCHEMA_REGISTRY; PATH={pathlib.Path(node.BINARY).resolve().parent}:$PATH"
     )
-    start, *others = manual.commands(PAGE)
+    start, *others = manual.commands_in(GUIDE)
     server = terminal.start(start)
     server.await_output("node: ready")
     for command in others:
