@@ -104,7 +104,7 @@ lint: ## run clang-tidy, ruff, mypy and shellcheck on the files added since the 
 	@$(install) lint
 	@JOBS=$(JOBS) python3 -B scripts/lint.py
 
-reference: build ## rewrite docs/commands.md, docs/kafka-apis.md and docs/metrics.md from the code
+reference: build ## rewrite the tables of docs/commands.md, docs/compatibility.md and docs/metrics.md from the code
 	@PYTHONPATH=tests/support python3 -B tests/system/manual/reference_test.py --write
 
 kafka-listing: ## rewrite the listing of Kafka's APIs and configs that the tests compare with; needs Java and Maven

@@ -1,4 +1,4 @@
-"""Checks docs/commands.md, docs/kafka-apis.md and docs/metrics.md against the code and a running cluster. With --write,
+"""Checks docs/commands.md, docs/compatibility.md and docs/metrics.md against the code and a running cluster. With --write,
 rewrites their tables."""
 
 import dataclasses
@@ -130,7 +130,7 @@ def kafka_apis(brokers: MonitoredCluster) -> None:
         first = advertised[keys[api]][0]
         note = "Always refused" if api in refused else f"Advertised from {first}" if first != int(low) else ""
         rows.append([str(keys[api]), name, low if low == high else f"{low}–{high}", note])
-    check_page("docs/kafka-apis.md", table(["Key", "API", "Versions", "Note"], rows))
+    check_page("docs/compatibility.md", table(["Key", "API", "Versions", "Note"], rows))
 
 
 def add_metrics(text: str, found: dict[str, Metric]) -> None:
