@@ -1,6 +1,7 @@
 #include "actors/admin/console/service.hpp"
 
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/error_text.hpp"
 #include "actors/admin/console/fetch_cache.hpp"
 #include "actors/admin/console/user_connection.hpp"
 #include "actors/admin/full_disks.hpp"
@@ -97,7 +98,7 @@ http_response console_service::serve(const console_request& request) {
   if (body)
     return json_response(*body);
   const auto& problem = body.error();
-  return naming_full_disks(refusal(http_status_of(problem.code), operations::sentence_of(problem)),
+  return naming_full_disks(refusal(http_status_of(problem.code), with_codes_in_words(operations::sentence_of(problem))),
                            full_disks_in(*request.view->image));
 }
 

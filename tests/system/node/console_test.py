@@ -180,7 +180,7 @@ def bad_input_is_named():
         console.refuses(400, "RE2", "records/search", topic="t", filter="(", regex=True)
         console.refuses(404, "no partition 7", "records/produce", topic="t", partition=7)
         console.refuses(404, "no topic 'n'", "records/produce", topic="n")
-        console.refuses(409, "ALREADY_EXISTS", "topics/create", name="t")
+        console.refuses(409, "already exists", "topics/create", name="t")
         for body in ("", "[]", b'{"name": "\xff"}', '{"configs":' + "[" * 50_000 + "]" * 50_000 + "}"):
             check_equal(console.send("POST", "topics/create", body)[0], 400, body[:20])
         check_equal(console.send("GET", "topics/delete?name=t")[0], 405, "a change by GET")
@@ -267,7 +267,7 @@ def the_users_acls_apply():
             "actor": {"name": "a"},
         }
         for route, arguments in {**reads, **WRITES}.items():
-            console.refuses(403, "AUTHORIZATION_FAILED", route, **arguments)
+            console.refuses(403, "authorization failed", route, **arguments)
         for route in ("cluster", "node"):
             console.refuses(403, "Describe on the cluster", route)
         check_equal(["hidden" in str(who("topology")) for who in (root, console)], [True, False], "who sees the topic")
