@@ -56,6 +56,7 @@ private:
           span.from = std::min(record.offset, span.to);
           return {};
         }
+        span.from = record.offset + 1; // batches may overlap
         if (query_.matches(record))
           matches.push_back(show(record));
         if (matches.size() > query_.limit)

@@ -21,7 +21,7 @@ struct offset_range {
 using partition_ranges = std::map<partition_id, offset_range>;
 
 struct record_query {
-  /// Returns batches from the offset on.
+  /// Returns batches from the offset on. They may overlap, if they come from different fetches.
   std::function<result<std::vector<client::record_batch>>(partition_id, offset)> fetch{};
   std::function<bool(const client::received_record&)> matches{};
   /// Optional: adds to what is shown of the record that has just matched.

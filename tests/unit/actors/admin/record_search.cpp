@@ -75,6 +75,22 @@ CAF_TEST(paging finds every match once and in offset order) {
   }
 }
 
+CAF_TEST(a record that is in two batches of a fetch is found once) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    random_topic topic{seed, false};
+    topic.query.fetch = [once = topic.query.fetch](partition_id partition, offset from) {
+      auto batches = once(partition, from).value();
+      const auto again = batches;
+      batches.insert(batches.end(), again.begin(), again.end());
+      return batches;
+    };
+    offsets_found found;
+    for (const auto& record : topic.read_all())
+      found[record.partition].push_back(record.at.value());
+    CAF_CHECK_EQUAL(found, topic.expected);
+  }
+}
+
 CAF_TEST(partitions are merged by timestamp across pages) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     auto all = random_topic{seed, true}.read_all();
