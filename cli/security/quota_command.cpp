@@ -78,8 +78,6 @@ int alter_client_quotas(const quota_arguments& arguments, const streams& to, adm
   auto entity = config::parse_quota_entity(arguments.entity);
   if (!entity)
     return report_usage(to, entity.error());
-  if (!arguments.deletes && entity->user.value_or("").starts_with("User:"))
-    to.err << "warning: a quota names its user without 'User:', so this one probably matches no client\n";
   std::vector<security::quota_record> changes;
   for (std::string_view text : arguments.quotas) {
     auto key = text.substr(0, text.find('='));

@@ -2,6 +2,7 @@
 
 #include "config/text/quantity.hpp"
 #include "config/text/variables.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/text.hpp"
 
@@ -102,6 +103,23 @@ result<std::vector<security::acl_binding>> acl_grant::expand() const {
   return std::vector(acls.begin(), acls.end());
 }
 
+namespace {
+
+/// Refuses the spellings of a name that would be stored, but limit nobody.
+result<void> check_quota_names(const security::quota_entity& entity) {
+  constexpr std::string_view principal_prefix = "User:";
+  if (entity.user && entity.user->starts_with(principal_prefix))
+    return fail(errc::invalid_argument, "a quota names its user without 'User:', so write '"
+                                            + entity.user->substr(principal_prefix.size()) + "'");
+  for (const auto& part : security::entity_parts)
+    if (const auto& name = entity.*part.name; name && strings::trim(*name) != *name)
+      return fail(errc::invalid_argument,
+                  "the " + std::string{part.type} + " '" + *name + "' starts or ends with white space: remove it");
+  return {};
+}
+
+} // namespace
+
 result<security::quota_entity> parse_quota_entity(security::quota_entity written) {
   for (const auto& part : security::entity_parts) {
     auto& name = written.*part.name;
@@ -122,7 +140,9 @@ result<security::quota_record> parse_quota(const security::quota_entity& entity,
   if (!type)
     return fail(std::move(type));
   security::quota_record change{entity, *type};
-  if (value) {
+  if (value) { // a quota under such a name can still be deleted
+    if (auto named = check_quota_names(entity); !named)
+      return fail(std::move(named));
     auto size = is_byte_rate(*type) ? parse_size_bytes(*value) : std::nullopt;
     change.value = size ? std::optional{static_cast<double>(*size)} : metadata::to_float64(*value);
     if (!change.value)

@@ -98,9 +98,15 @@ def a_quota_for_an_unknown_user_gets_a_warning(broker):
 
 
 @cases.case
-def a_quota_for_a_principal_gets_a_warning(broker):
+def a_quota_that_would_limit_nobody_is_refused(broker):
     quota = "producer_byte_rate=1MiB", "--dry-run"
-    check_contains(broker.run("quota", "set", "--user", "User:billing", *quota).err, "without 'User:'")
+    for option, name, cause in (
+        ("--user", "User:billing", "without 'User:', so write 'billing'"),
+        ("--user", "carol ", "white space"),
+        ("--client-id", " app", "white space"),
+    ):
+        check_contains(broker.run("quota", "set", option, name, *quota, code=2).err, cause)
+    broker.run("quota", "delete", "--user", "User:billing", "producer_byte_rate", "--dry-run")
     check_equal("User:" in broker.run("quota", "set", "--user", "billing", *quota).err, False, "a warning")
 
 
