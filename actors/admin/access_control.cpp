@@ -9,6 +9,10 @@ namespace troupe::admin {
 
 namespace {
 
+constexpr std::string_view logout_path = "/logout";
+/// The user "logged-out" with an empty password, which no user can have.
+constexpr std::string_view logged_out_credentials = "Basic bG9nZ2VkLW91dDo=";
+
 /// An insecure listener shows its own node to anybody. The verdict on a stop describes the cluster.
 bool is_open(const access_policy& access, const http_request& request) {
   return access.listener.insecure && is_monitoring_path(request.path) && request.path != ok_to_stop_path;
@@ -121,6 +125,17 @@ bool is_authorized(const admin_environment& environment, const metadata::metadat
   const auto& own = environment.security;
   return (!own || own->authorize(image.security(), client, operation, resource, name, request))
          && std::ranges::all_of(environment.access.broker_acls, allows);
+}
+
+std::optional<http_response> apply_logout(http_request& request) {
+  const auto placeholders = std::erase_if(request.headers, [](const auto& field) {
+    return field.first == "authorization" && field.second == logged_out_credentials;
+  });
+  if (request.path != logout_path)
+    return std::nullopt;
+  if (placeholders == 0)
+    return refusal(401, "this route is for the console's button Log out");
+  return http_response{.body = "{}\n"};
 }
 
 bool has_credentials(const http_request& request) {

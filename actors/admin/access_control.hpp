@@ -36,6 +36,11 @@ bool is_authorized(const admin_environment& environment, const metadata::metadat
                    const security::principal& client, metadata::acl_operation operation,
                    metadata::acl_resource resource, std::string_view name, std::string_view request = {});
 
+/// A page cannot make a browser forget a password, but it can replace it. So the console logs out by logging in at
+/// /logout with a placeholder. This returns the response of that route, and removes the placeholder from any other
+/// request, which then has no credentials.
+std::optional<http_response> apply_logout(http_request& request);
+
 /// admit() has verified them on every request to the console's API.
 bool has_credentials(const http_request& request);
 

@@ -18,6 +18,8 @@ struct admin_site final : http::site {
   }
 
   void handle(http_request request, http::responder respond) override {
+    if (auto response = apply_logout(request))
+      return respond(std::move(*response));
     if (request.path != "/health" || request.text("problems") == "false")
       return dispatch(environment, pages, std::move(request), std::move(respond));
     environment.problems->refresh(

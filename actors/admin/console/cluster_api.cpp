@@ -2,6 +2,7 @@
 #include "actors/admin/access_control.hpp"
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/config_changes.hpp"
+#include "actors/admin/console/error_text.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/problem_watch.hpp"
 #include "actors/admin/v1_cluster.hpp"
@@ -20,6 +21,7 @@ result<json> get_session(api_call& call) {
   return json{{"principal", call.request.user.name},
               {"can_log_in", !has_credentials(call.request.http)
                                  && (environment.access.enforces_acls() || call.request.http.client.uses_tls)},
+              {"can_log_out", call.request.http.header("authorization").starts_with("Basic ")},
               {"read_only", or_null(read_only_reason(environment, call.request.http))},
               {"describes_cluster", call.may_describe_cluster()},
               {"node", environment.self.value()},
@@ -29,7 +31,7 @@ result<json> get_session(api_call& call) {
 
 json quorum_json(const result<admin_client::quorum_info>& quorum) {
   if (!quorum)
-    return {{"error", quorum.error().detail}, {"members", json::array()}};
+    return {{"error", with_codes_in_words(quorum.error().detail)}, {"members", json::array()}};
   auto members = json::array();
   auto add = [&](const admin_client::quorum_member& member, const char* role) {
     members.push_back(
@@ -75,7 +77,8 @@ result<json> get_cluster(api_call& call) {
                       : quorum_json(fail(errc::not_leader, "the metadata quorum has no leader"));
   auto moves = environment.has_quorum->load() ? admin_requests::describe_moves(call.admin)
                                               : fail(errc::not_leader, "the metadata quorum has no leader");
-  out["balancer"] = moves ? admin_requests::move_report_json<json>(*moves) : json{{"error", moves.error().detail}};
+  out["balancer"] = moves ? admin_requests::move_report_json<json>(*moves)
+                          : json{{"error", with_codes_in_words(moves.error().detail)}};
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include "actors/operations/security_changes.hpp"
 #include "config/cluster/security_entries.hpp"
 
+#include <set>
 #include <troupe/security_admin.hpp>
 
 namespace troupe::admin {
@@ -103,9 +104,21 @@ result<json> post_acls(api_call& call) {
     return fail(errc::invalid_argument, "that is more than " + std::to_string(acl_combinations_max)
                                             + " ACLs; use a prefix, or `troupe acl add`");
   auto acls = grant.expand().and_then(operations::check_new_acls);
-  return acls
-      .and_then([&](const auto& all) { return operations::add_acls(call.admin, all, call.arguments.flag("dry_run")); })
-      .map([&] { return acls_json(*acls); });
+  if (!acls)
+    return fail(std::move(acls));
+  // A user who may not list ACLs may not add any either, and that refusal is the one to report and audit.
+  auto known = security_admin{call.admin}.list_acls();
+  if (!known && known.error() != errc::permission_denied)
+    return fail(std::move(known));
+  if (auto added = operations::add_acls(call.admin, *acls, arguments.flag("dry_run")); !added)
+    return fail(std::move(added));
+  std::set<security::acl_binding> existing;
+  if (known)
+    existing.insert(known->begin(), known->end());
+  const auto existing_count = std::erase_if(*acls, [&](const auto& acl) { return existing.contains(acl); });
+  auto out = acls_json(*acls);
+  out["existing"] = existing_count;
+  return out;
 }
 
 /// Takes one row of `acls`, so that no argument can act as a wildcard.
