@@ -1,5 +1,5 @@
 // The catalog: the file `directories` in a node's first data directory, which says where each replica is. It tells a
-// replica whose disk is gone from a new one, and replacing it is what completes a move. See docs/formats.md.
+// replica whose disk is gone from a new one, and replacing it is what completes a move. See docs/design/formats.md.
 #pragma once
 
 #include "runtime/base/types.hpp"

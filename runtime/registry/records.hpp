@@ -1,4 +1,4 @@
-// The records of _schemas, in the format of Confluent's registry. docs/formats.md has the fields.
+// The records of _schemas, in the format of Confluent's registry. docs/design/formats.md has the fields.
 #pragma once
 
 #include "runtime/registry/stored.hpp"

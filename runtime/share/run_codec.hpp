@@ -1,4 +1,4 @@
-// The stored form of a delivery window: its totals, and then its runs. docs/formats.md has the grammar.
+// The stored form of a delivery window: its totals, and then its runs. docs/design/formats.md has the grammar.
 #pragma once
 
 #include "runtime/share/delivery_window.hpp"

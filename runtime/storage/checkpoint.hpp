@@ -1,5 +1,5 @@
 // The checkpoint of a data directory says what is in the segments of every partition. Versions 1 to 4 are replaced as a
-// whole, and version 5 is appended to. Their grammar is in docs/formats.md.
+// whole, and version 5 is appended to. Their grammar is in docs/design/formats.md.
 #pragma once
 
 #include "runtime/storage/fs/file_system.hpp"

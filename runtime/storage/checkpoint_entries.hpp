@@ -1,5 +1,5 @@
 // The body of an incremental checkpoint: a sequence of entries, each of which changes what the earlier ones say. Pure.
-// Its grammar is in docs/formats.md.
+// Its grammar is in docs/design/formats.md.
 #pragma once
 
 #include "runtime/storage/checkpoint.hpp"

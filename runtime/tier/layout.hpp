@@ -1,4 +1,4 @@
-// The keys in the object store. docs/formats.md has their grammar.
+// The keys in the object store. docs/design/formats.md has their grammar.
 #pragma once
 
 #include "runtime/metadata/tier_state.hpp"

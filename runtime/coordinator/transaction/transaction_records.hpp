@@ -1,4 +1,4 @@
-// The records of __transaction_state, in Kafka's format with two tagged fields of our own (docs/formats.md).
+// The records of __transaction_state, in Kafka's format with two tagged fields of our own (docs/design/formats.md).
 #pragma once
 
 #include "runtime/coordinator/shard.hpp"

@@ -1,6 +1,6 @@
 // The journal: one per data directory, the only place that an append waits for. Whatever all partitions have queued
 // goes out as one group in one durable write; partitions move it to their segments later, and then the journal's files
-// are recycled. Files on disk: docs/formats.md. One thread at a time; the owner holds the data directory's lock.
+// are recycled. Files on disk: docs/design/formats.md. One thread at a time; the owner holds the data directory's lock.
 #pragma once
 
 #include "runtime/base/bytes.hpp"

@@ -1,5 +1,5 @@
 // The anchor is the file in a data directory that says where its journal is, and which part of it the directory needs.
-// It exists only while the journal is on another volume, or is being moved. Its grammar is in docs/formats.md.
+// It exists only while the journal is on another volume, or is being moved. Its grammar is in docs/design/formats.md.
 #pragma once
 
 #include "runtime/storage/journal/journal.hpp"

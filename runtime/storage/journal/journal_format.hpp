@@ -1,4 +1,4 @@
-// The journal's bytes on disk, for its writer and its reader alike. The grammar is in docs/formats.md.
+// The journal's bytes on disk, for its writer and its reader alike. The grammar is in docs/design/formats.md.
 #pragma once
 
 #include "runtime/base/types.hpp"

@@ -1,4 +1,5 @@
-// The compact encoding of a producer's state, in memory and in the checkpoint. Its grammar is in docs/formats.md.
+// The compact encoding of a producer's state, in memory and in the checkpoint. Its grammar is in
+// docs/design/formats.md.
 #pragma once
 
 #include "runtime/base/cursor.hpp"

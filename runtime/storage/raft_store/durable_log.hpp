@@ -1,5 +1,5 @@
 // The log of a consensus group, on disk: entries, the hard state and the snapshot. What a call has returned from is
-// durable. Files: docs/formats.md. One thread at a time.
+// durable. Files: docs/design/formats.md. One thread at a time.
 //
 // A torn write at the very end is cut and reported; damage anywhere else makes `open` fail with errc::corrupt and the
 // file and position, since a member that forgets what it voted or promised must not take part.

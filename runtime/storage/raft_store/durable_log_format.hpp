@@ -1,4 +1,4 @@
-// The durable log's bytes on disk, for its writer and its reader alike. The grammar is in docs/formats.md.
+// The durable log's bytes on disk, for its writer and its reader alike. The grammar is in docs/design/formats.md.
 #pragma once
 
 #include "runtime/storage/raft_store/durable_log.hpp"

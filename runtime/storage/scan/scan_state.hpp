@@ -1,4 +1,4 @@
-// What the background scan keeps across restarts, in the file `scan` of the data directory. See docs/formats.md.
+// What the background scan keeps across restarts, in the file `scan` of the data directory. See docs/design/formats.md.
 #pragma once
 
 #include "runtime/base/types.hpp"

@@ -1,5 +1,5 @@
 // The index of a segment: where in the file to begin for an offset or a time. Sparse, appended without a sync; all of
-// it can be rebuilt from the segment. Its grammar is in docs/formats.md.
+// it can be rebuilt from the segment. Its grammar is in docs/design/formats.md.
 #pragma once
 
 #include "runtime/storage/fs/file_system.hpp"

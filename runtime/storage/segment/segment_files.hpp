@@ -1,4 +1,4 @@
-// Where a partition's files lie in a data directory, and how they are called. See docs/formats.md.
+// Where a partition's files lie in a data directory, and how they are called. See docs/design/formats.md.
 //
 //   topics/<topic id>/<partition>/<base offset, 20 digits>.log      batches v2, one behind the other, zeros behind
 //   topics/<topic id>/<partition>/<base offset, 20 digits>.index    see index_file.hpp

@@ -1,4 +1,4 @@
-// A spool file: a table of descriptors, and behind it the batches that they describe. See docs/formats.md.
+// A spool file: a table of descriptors, and behind it the batches that they describe. See docs/design/formats.md.
 #pragma once
 
 #include "runtime/base/types.hpp"

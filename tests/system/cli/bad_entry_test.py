@@ -12,7 +12,7 @@ from report import Cases, check, check_equal, main
 
 cases = Cases("bad entry")
 BLOCK = 4096
-GROUP = struct.Struct(">4sHBxQQQIII16x")  # see docs/formats.md
+GROUP = struct.Struct(">4sHBxQQQIII16x")  # see docs/design/formats.md
 ENTRY = struct.Struct(">QQI")
 
 
