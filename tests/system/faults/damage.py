@@ -1,5 +1,4 @@
 """Damaged files: reported with file and offset, never served, repaired from a replica, and nothing else dropped."""
-
 import json
 import os
 import pathlib
@@ -52,15 +51,8 @@ class Specimen:
         shutil.copytree(self.folder / "intact", self.broker.data)
 
     def files(self, pattern):
-        found = sorted(
-            p
-            for p in self.broker.data.rglob("*")
-            if p.is_file() and re.search(pattern, str(p.relative_to(self.broker.data)))
-        )
-        check(
-            found,
-            f"no file matches {pattern} among {[str(p.relative_to(self.broker.data)) for p in self.broker.data.rglob('*')]}",
-        )
+        found = sorted(p for p in self.broker.data.rglob("*") if p.is_file() and re.search(pattern, str(p.relative_to(self.broker.data))))
+        check(found, f"no file matches {pattern} among {[str(p.relative_to(self.broker.data)) for p in self.broker.data.rglob('*')]}")
         return found
 
     def any_in_a_segment(self, dice):
@@ -68,9 +60,7 @@ class Specimen:
         while True:
             partition = dice.randrange(PARTITIONS)
             batch = dice.choice(self.batches[partition])
-            holders = [
-                (p, at) for p in self.files(r"^topics/.*\.log$") if (at := position_of(p, batch.raw)) is not None
-            ]
+            holders = [(p, at) for p in self.files(r"^topics/.*\.log$") if (at := position_of(p, batch.raw)) is not None]
             check(len(holders) < 2, f"batch {partition}:{batch.base_offset} is in {len(holders)} segment files")
             if holders:
                 return partition, batch, *holders[0]
@@ -79,18 +69,11 @@ class Specimen:
         """`troupe log verify` must name the file and a position near the flipped bit."""
         done = self.broker.tool("log", "verify", self.broker.data, deadline_s=60)
         said = (done.stdout + done.stderr).decode(errors="replace")
-        check(
-            done.returncode != 0,
-            f"log verify finds nothing wrong with {path.name} flipped at {position}: {said[-600:]}",
-        )
+        check(done.returncode != 0, f"log verify finds nothing wrong with {path.name} flipped at {position}: {said[-600:]}")
         named = [line for line in said.splitlines() if path.name in line]
         check(named, f"log verify does not name {path}: {said[-1000:]}")
-        near = [
-            n
-            for line in named
-            for n in map(int, re.findall(r"\b\d+\b", line.replace(str(path), "")))
-            if position - slack <= n <= position + slack
-        ]
+        near = [n for line in named for n in map(int, re.findall(r"\b\d+\b", line.replace(str(path), "")))
+                if position - slack <= n <= position + slack]
         check(near, f"log verify names no position near {position} of {path.name}: {named[:3]}")
         return named[0].strip()
 
@@ -104,10 +87,8 @@ class Specimen:
                 while offset < end:
                     error, _, got = c.fetch(load.TOPIC, partition, offset)
                     for b in got:
-                        check(
-                            b.base_offset in by_offset and b.raw == by_offset[b.base_offset].raw,
-                            f"{partition}:{b.base_offset}: other bytes than were written",
-                        )
+                        check(b.base_offset in by_offset and b.raw == by_offset[b.base_offset].raw,
+                              f"{partition}:{b.base_offset}: other bytes than were written")
                     if got:
                         offset = got[-1].next_offset
                         continue
@@ -145,9 +126,7 @@ def a_bit_in_a_segment():
         told.append(specimen.verify_reports(path, position, len(batch.raw)))
         specimen.broker.start()
         refused = specimen.served()
-        check_equal(
-            [(p, b.base_offset) for p, b, _ in refused], [(partition, batch.base_offset)], "batches that are refused"
-        )
+        check_equal([(p, b.base_offset) for p, b, _ in refused], [(partition, batch.base_offset)], "batches that are refused")
         check(path.name in specimen.broker.log_text(), f"the node's log does not name {path.name}")
         specimen.restore()
     return told[0]
@@ -191,10 +170,7 @@ def a_bit_in_the_journal():
         told = specimen.verify_reports(path, start + len(batch.raw) // 2, 8 << 20)
         specimen.broker.launch()
         ended = wait_for_end_or_answer(specimen.broker)
-        check(
-            path.name in specimen.broker.log_text(),
-            f"the node's log does not name {path.name}: {specimen.broker.log_text()[-800:]}",
-        )
+        check(path.name in specimen.broker.log_text(), f"the node's log does not name {path.name}: {specimen.broker.log_text()[-800:]}")
         if not ended:
             lost = [(p, b.base_offset) for p, b, _ in specimen.served()]
             in_segments = any(position_of(p, batch.raw) is not None for p in specimen.files(r"^topics/.*\.log$"))
@@ -206,12 +182,10 @@ def a_bit_in_the_journal():
 
 def wait_for_end_or_answer(broker):
     """True if the node ended by itself, and then with an error; False if it serves."""
-
     def state():
         if broker.process.poll() is not None:
             return "ended"
         return "answers" if broker.answers() else None
-
     if process.wait_until(state, 20, "the node to start or to refuse") == "answers":
         return False
     check(broker.process.returncode > 0, f"it ended with {broker.process.returncode}")
@@ -271,12 +245,8 @@ def a_file_that_is_cut_off():
     specimen.broker.launch()
     if wait_for_end_or_answer(specimen.broker):
         return "refused to start"
-    in_file = {
-        (p, b.base_offset): at - 16 + len(b.raw)
-        for p, found in specimen.batches.items()
-        for b in found
-        if (at := content.find(b.raw[16:])) >= 0
-    }
+    in_file = {(p, b.base_offset): at - 16 + len(b.raw) for p, found in specimen.batches.items() for b in found
+               if (at := content.find(b.raw[16:])) >= 0}
     gone = {place for place, end in in_file.items() if end > len(content) // 2}
     refused = {(p, b.base_offset) for p, b, _ in specimen.served()}
     check(path.name in specimen.broker.log_text(), f"the node's log does not name {path.name}")
@@ -290,15 +260,8 @@ class ScannedCluster(cluster.Cluster):
     """Three nodes with three segments of one partition, which no consumer reads."""
 
     def __init__(self, name, replicas=3, interval="1s"):
-        super().__init__(
-            process.workdir(name),
-            settings={
-                "log_scan_interval_ms": f'"{interval}"',
-                "journal_file_bytes": '"32MiB"',
-                "log_retention_check_interval_ms": 200,
-            },
-            admin=True,
-        )
+        super().__init__(process.workdir(name), settings={
+            "log_scan_interval_ms": f'"{interval}"', "journal_file_bytes": '"32MiB"', "log_retention_check_interval_ms": 200}, admin=True)
         self.replicas, self.values, self.bad_sector = replicas, [], self.folder / "bad-sector"
         for member in self.members:
             member.env = {"LD_PRELOAD": str(load.PROGRAMS / "faults-bad-sector.so"), "BAD_SECTOR": str(self.bad_sector)}
@@ -312,13 +275,8 @@ class ScannedCluster(cluster.Cluster):
         process.wait_until(lambda: self.led_by_somebody("cold", 1), 60, "a leader")
         self.leader = self.member(self.leaders("cold")[0])
         self.follower = next(member for member in self.members if member is not self.leader)
-        process.wait_until(
-            lambda: sum(self.values[-1] in path.read_bytes() for member in self.members for path in segments_of(member))
-            == self.replicas,
-            60,
-            "the last record in segments",
-            step_s=0.1,
-        )
+        process.wait_until(lambda: sum(self.values[-1] in path.read_bytes() for member in self.members for path in segments_of(member))
+                           == self.replicas, 60, "the last record in segments", step_s=0.1)
         return self
 
     def produce(self, count):
@@ -327,13 +285,8 @@ class ScannedCluster(cluster.Cluster):
         self.values += added
 
     def check_records(self):
-        done = self.members[0].tool(
-            "consume", "cold", "--from", "beginning", "--until-end", "--server", self.address, deadline_s=60
-        )
-        check(
-            done.stdout.split() == self.values,
-            f"{len(done.stdout.split())} of {len(self.values)} records: {done.stderr[-500:]}",
-        )
+        done = self.members[0].tool("consume", "cold", "--from", "beginning", "--until-end", "--server", self.address, deadline_s=60)
+        check(done.stdout.split() == self.values, f"{len(done.stdout.split())} of {len(self.values)} records: {done.stderr[-500:]}")
 
     def status(self):
         return self.follower.tool("status", "--server", self.address, "--admin", self.follower.admin)
@@ -349,9 +302,7 @@ def contents(paths):
 
 
 def await_metric(member, name, wanted):
-    process.wait_until(
-        lambda: values([member], name) == [wanted], 60, f"{name} of {member.name} to be {wanted}", step_s=0.1
-    )
+    process.wait_until(lambda: values([member], name) == [wanted], 60, f"{name} of {member.name} to be {wanted}", step_s=0.1)
 
 
 def cached_pages(path):
@@ -365,15 +316,9 @@ def the_scan_repairs_what_no_consumer_reads():
         for member in (made.leader, made.follower):
             first, middle, last = segments_of(member)
             intact = contents((first, middle, last))
-            harms = (
-                lambda path=first: flip(path, 500_000),
-                first.unlink,
-                middle.unlink,
-                last.unlink,
-                lambda path=middle: os.truncate(path, 1000),
-                lambda path=middle: made.bad_sector.write_text(f"{4096 * 70} {path}"),
-                lambda path=first: shutil.rmtree(path.parent),
-            )
+            harms = (lambda path=first: flip(path, 500_000), first.unlink, middle.unlink, last.unlink,
+                     lambda path=middle: os.truncate(path, 1000), lambda path=middle: made.bad_sector.write_text(f"{4096 * 70} {path}"),
+                     lambda path=first: shutil.rmtree(path.parent))
             for count, harm in zip((1, 2, 3, 4, 5, 6, 9), harms, strict=True):
                 harm()
                 await_metric(member, "troupe_corruption_repaired_total", count)
@@ -409,40 +354,22 @@ def the_scan_restores_segments_that_are_missing_at_the_start():
         before = cached_pages(middle)
         made.follower.start()
         await_metric(made.follower, "troupe_scan_progress_ratio", 1)
-        check(
-            values([made.follower], "troupe_scan_read_bytes_total")[0] > 2_500_000, "the new pass has read everything"
-        )
+        check(values([made.follower], "troupe_scan_read_bytes_total")[0] > 2_500_000, "the new pass has read everything")
         check_equal(cached_pages(middle), before, "pages of a segment in the page cache")
 
 
 @cases.case
 def the_scan_covers_every_data_directory():
-    nodes = cluster.Cluster(
-        process.workdir("directories"),
-        nodes=2,
-        settings={"log_scan_interval_ms": '"1s"', "log_segment_bytes": '"1MiB"'},
-    )
+    nodes = cluster.Cluster(process.workdir("directories"), nodes=2, settings={"log_scan_interval_ms": '"1s"', "log_segment_bytes": '"1MiB"'})
     member, second = nodes.members[0], nodes.folder / "second"
     member.lines, member.admin = [f'extra_data_directories = "{second}"'], f"127.0.0.1:{nodes.fresh_port()}"
     nodes.write()
     with nodes:
         nodes.create_topic("cold", 2, replicas=2)
         for partition in (0, 1):
-            member.command(
-                "produce",
-                "cold",
-                "--partition",
-                partition,
-                "--batch-size",
-                "100000",
-                input=(b"x" * 96_000 + b"\n") * 24,
-            )
+            member.command("produce", "cold", "--partition", partition, "--batch-size", "100000", input=(b"x" * 96_000 + b"\n") * 24)
         for count, directory in enumerate((member.data, second), 1):
-            process.wait_until(
-                lambda directory=directory: len(list(directory.glob("topics/*/*/*.log"))) > 1,
-                60,
-                f"segments in {directory}",
-            )
+            process.wait_until(lambda directory=directory: len(list(directory.glob("topics/*/*/*.log"))) > 1, 60, f"segments in {directory}")
             path = min(directory.glob("topics/*/*/*.log"))
             intact = contents([path])
             flip(path, 500_000)
@@ -457,11 +384,7 @@ def the_scan_names_what_it_cannot_repair():
         flip(path, 500_000)
         damaged = path.read_bytes()
         await_metric(made.leader, "troupe_corrupt_replicas", 1)
-        process.wait_until(
-            lambda: f"node {made.leader.node_id}: cold/0 is corrupt".encode() in made.status().stderr,
-            60,
-            "troupe status",
-        )
+        process.wait_until(lambda: f"node {made.leader.node_id}: cold/0 is corrupt".encode() in made.status().stderr, 60, "troupe status")
         status = made.status()
         check(status.returncode == 1 and path.name.encode() in status.stderr, status.stderr.decode())
         health = json.loads(admin_http.get(made.leader.admin_port, "/health")[2])
