@@ -147,7 +147,8 @@ spec:
                   - sh
                   - -c
                   - |
-                    ask() { timeout 30 wget -q -O /dev/null "$@" 2>/dev/null; }
+                    # BusyBox's wget ignores no_proxy, so -Y turns the proxy off.
+                    ask() { timeout 30 wget -q -Y off -O /dev/null "$@" 2>/dev/null; }
                     until ask --header 'Content-Type: application/json' --post-data '{}' http://127.0.0.1:9644/health/pre-stop; do
                       if ask http://127.0.0.1:9644/health/live; then silent=0; else silent=$((silent + 1)); fi
                       [ $silent -lt 6 ] || break # a node that hangs is down already

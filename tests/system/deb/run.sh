@@ -87,6 +87,7 @@ for directive in NoNewPrivileges=yes CapabilityBoundingSet= AmbientCapabilities=
   ProtectKernelModules=yes ProtectKernelLogs=yes ProtectControlGroups=yes ProtectProc=invisible RestrictNamespaces=yes \
   RestrictRealtime=yes RestrictSUIDSGID=yes LockPersonality=yes MemoryDenyWriteExecute=yes KeyringMode=private \
   SystemCallArchitectures=native SystemCallFilter=@system-service "SystemCallFilter=~@privileged @resources" SystemCallFilter=setpriority \
+  SystemCallFilter=mincore \
   "RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK" User=troupe Group=troupe StateDirectory=troupe UMask=0027; do
   grep -qxF "$directive" $unit || die "the unit lacks $directive"
 done
