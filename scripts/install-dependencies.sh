@@ -44,7 +44,7 @@ packages_of() {
     upgrade) echo "${tests[@]}" git kcat python3-venv ;;
     lint) echo "${tests[@]}" git clang-tidy-22 universal-ctags shellcheck python3-venv golang-go nodejs npm ;;
     dashboard) echo "${tests[@]}" chromium ;;
-    faults) echo "${tests[@]}" gcc kcat iproute2 openssl e2fsprogs xfsprogs ;;
+    faults) echo "${tests[@]}" gcc kcat iproute2 openssl e2fsprogs xfsprogs btrfs-progs ;;
     hosts) echo "${build[@]}" python3 kcat iproute2 util-linux nftables dnsmasq-base libfaketime curl openssl rsync ;;
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
     sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 python3-venv ;;

@@ -398,7 +398,7 @@ void raft_driver_state::compact(const snapshot_taken& message) {
     saved = log_->compact_prefix(message.at.index.value());
   if (!saved) {
     if (storage::may_pass(saved.error()))
-      spdlog::warn("raft_driver: no disk space for a metadata snapshot: {}", saved.error().message());
+      spdlog::warn("raft_driver: cannot replace the metadata log by a snapshot yet: {}", saved.error().message());
     else
       die(saved.error());
     return;

@@ -135,6 +135,19 @@ std::function<void()> journal_volume_check(const node_parts& parts) {
   };
 }
 
+std::function<void()> removal_check(const node_parts& parts, std::size_t index) {
+  return [disk = parts.ports.disks[index], warnings = parts.watch.warnings, clock = parts.ports.clock] {
+    const auto refusal = disk->refused_removal();
+    if (!refusal)
+      return;
+    const auto text = "cannot " + *refusal
+                      + ". Its space is not freed until the node's user may delete it: check the permissions and "
+                        "attributes (lsattr) of the file and its directory";
+    if (warnings->post("removal in " + disk->options().directory, text, clock->monotonic_ns() / ns_per_ms))
+      spdlog::warn("storage: {}", text);
+  };
+}
+
 } // namespace
 
 std::function<void()> directory_upkeep(const node_parts& parts, std::size_t index) {
@@ -146,12 +159,14 @@ std::function<void()> directory_upkeep(const node_parts& parts, std::size_t inde
     check_volume();
   };
   check(); // so that the metrics and warnings are there before the node is ready
-  return [anchor, check, tend_set_aside = set_aside_upkeep(parts, index)] {
-    if (anchor)
-      anchor->tend();
-    check();
-    tend_set_aside();
-  };
+  return
+      [anchor, check, tend_set_aside = set_aside_upkeep(parts, index), check_removals = removal_check(parts, index)] {
+        if (anchor)
+          anchor->tend();
+        check();
+        tend_set_aside();
+        check_removals();
+      };
 }
 
 } // namespace troupe

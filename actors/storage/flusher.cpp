@@ -16,6 +16,7 @@ namespace troupe {
 namespace {
 
 constexpr auto retry_after = std::chrono::milliseconds{500};
+constexpr auto removal_retry_after = std::chrono::seconds{5};
 /// Checkpoints are not written more often than that: one serves many flushes. With very many partitions one takes long,
 /// and the pause behind it is so many times as long.
 constexpr auto checkpoint_interval = std::chrono::milliseconds{100};
@@ -163,8 +164,20 @@ void flusher_state::end_tasks(bool waits) {
 void flusher_state::tidy_up() {
   if (auto task = segments_->begin_removal())
     start_removal(std::move(task));
+  if (segments_->has_failed_removal())
+    retry_removals_later();
   if (segments_->has_news())
     wake_after(std::chrono::ceil<std::chrono::milliseconds>(next_checkpoint_ - self_->clock().now()));
+}
+
+void flusher_state::retry_removals_later() {
+  if (std::exchange(awaits_removal_retry_, true))
+    return;
+  supervision::run_after(self_, removal_retry_after, [this] {
+    awaits_removal_retry_ = false;
+    segments_->request_checkpoint();
+    arm();
+  });
 }
 
 void flusher_state::start_removal(std::shared_ptr<storage::removal_task> task) {

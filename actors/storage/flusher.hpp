@@ -66,6 +66,7 @@ private:
   void tell_checkpoint();
   void tidy_up();
   void start_removal(std::shared_ptr<storage::removal_task> task);
+  void retry_removals_later();
   void wake_after(std::chrono::milliseconds delay);
   void die(const error& why);
 
@@ -84,6 +85,7 @@ private:
   caf::actor_clock::time_point next_checkpoint_;
   bool armed_ = false;     ///< a flush_group is on its way
   bool alarm_set_ = false; ///< a later one is
+  bool awaits_removal_retry_ = false;
   bool reported_full_ = false;
   bool is_broken_ = false;
 };

@@ -2,6 +2,7 @@
 #include "runtime/storage/fs/posix_file_system.hpp"
 
 #include "runtime/base/closed_directory.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include <troupe/check.hpp>
 
@@ -74,6 +75,16 @@ bool reports_write_back(int number) {
   struct statfs info;
   return ::fstatfs(number, &info) == 0
          && (info.f_type == EXT4_SUPER_MAGIC || info.f_type == XFS_SUPER_MAGIC || info.f_type == TMPFS_MAGIC);
+}
+
+/// Such a file opens with O_DIRECT, but every transfer of a single block fails. Linux tells since 6.1.
+bool needs_larger_blocks([[maybe_unused]] int number) {
+#ifdef STATX_DIOALIGN
+  struct statx info;
+  if (::statx(number, "", AT_EMPTY_PATH, STATX_DIOALIGN, &info) == 0 && (info.stx_mask & STATX_DIOALIGN) != 0)
+    return std::max(info.stx_dio_mem_align, info.stx_dio_offset_align) > limits::block_size_bytes;
+#endif
+  return false;
 }
 
 /// Changes whenever the file system of `path` is mounted again. Empty if the kernel does not tell.
@@ -274,7 +285,10 @@ public:
                  | (options.data_sync ? O_DSYNC : 0);
     auto direct = options.direct && !options.fills_cache;
     auto number = open_file(path, flags | (direct ? O_DIRECT : 0));
-    if (number < 0 && errno == EINVAL && direct) {
+    const auto lacks_direct = direct && (number < 0 ? errno == EINVAL : needs_larger_blocks(number));
+    if (lacks_direct) {
+      if (number >= 0)
+        ::close(number);
       direct = false;
       number = open_file(path, flags);
     }

@@ -12,7 +12,10 @@ namespace {
 constexpr std::int64_t allowance_ns_per_byte = 100;
 /// The reserve keeps its first block, to which probes write.
 constexpr std::uint64_t probe_size_bytes = limits::block_size_bytes;
+/// btrfs frees an allocation only as a whole, so the reserve grows and shrinks in steps of this size.
+constexpr std::uint64_t reserve_step_bytes = 32 * limits::kib;
 constexpr std::uint64_t filling_margin_max_bytes = 16 * limits::gib;
+constexpr std::size_t refused_removals_max = 100;
 
 } // namespace
 
@@ -103,9 +106,42 @@ bool watched_disk::is_on_journal_volume(std::string_view path) {
 }
 
 result<void> watched_disk::refill() {
-  return files_.open(reserve_path(), {.create = true, .write = true})
-      .and_then([this](const std::unique_ptr<file>& reserve) { return reserve->allocate(options_.reserve_bytes); })
-      .map([this] { reserved_bytes_ = options_.reserve_bytes; });
+  auto reserve = files_.open(reserve_path(), {.create = true, .write = true});
+  if (!reserve)
+    return fail(std::move(reserve));
+  if (reserved_bytes_ == 0) // an earlier release may have allocated the file at once
+    if (auto emptied = (*reserve)->truncate(0); !emptied)
+      return emptied;
+  for (auto size_bytes = reserved_bytes(); size_bytes < options_.reserve_bytes;) {
+    size_bytes = std::min(size_bytes - size_bytes % reserve_step_bytes + reserve_step_bytes, options_.reserve_bytes);
+    if (auto grown = (*reserve)->allocate(size_bytes); !grown)
+      return grown;
+    reserved_bytes_ = size_bytes;
+  }
+  return {};
+}
+
+void watched_disk::note_removal(const std::string& path, const result<void>& outcome) {
+  const std::lock_guard lock{mutex_};
+  if (outcome || outcome.error() != errc::permission_denied)
+    refused_removals_.erase(path);
+  else if (refused_removals_.size() < refused_removals_max)
+    refused_removals_[path] = outcome.error().detail;
+}
+
+std::optional<std::string> watched_disk::refused_removal() {
+  auto first = [this]() -> std::optional<std::pair<std::string, std::string>> {
+    const std::lock_guard lock{mutex_};
+    if (refused_removals_.empty())
+      return std::nullopt;
+    return *refused_removals_.begin();
+  };
+  for (auto one = first(); one; one = first()) {
+    if (files_.exists(one->first).value_or(true))
+      return one->second;
+    note_removal(one->first, {});
+  }
+  return std::nullopt;
 }
 
 result<void> watched_disk::write_probe() {
@@ -120,7 +156,8 @@ bool watched_disk::release(std::uint64_t size_bytes) {
   auto held = reserve ? (*reserve)->size().value_or(0) : 0;
   if (held <= probe_size_bytes)
     return false;
-  auto kept = held - std::min(size_bytes, held - probe_size_bytes);
+  const auto rest = held - std::min(size_bytes, held);
+  const auto kept = std::max(rest - rest % reserve_step_bytes, probe_size_bytes);
   reserved_bytes_ = kept;
   // Some file systems reuse freed blocks only after a sync.
   return (*reserve)->truncate(kept).and_then([&] { return (*reserve)->sync(); }).has_value();

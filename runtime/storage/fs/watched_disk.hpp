@@ -8,7 +8,9 @@
 #include "runtime/storage/fs/file_system.hpp"
 
 #include <atomic>
+#include <map>
 #include <mutex>
+#include <optional>
 
 namespace troupe::storage {
 
@@ -71,6 +73,10 @@ public:
   void watch_journal(std::string folder);
   bool is_on_journal_volume(std::string_view path);
 
+  void note_removal(const std::string& path, const result<void>& outcome);
+  /// The error for a file that the node was not permitted to remove, as long as one of those exists. Blocks.
+  std::optional<std::string> refused_removal();
+
   void note_refusal() { was_refused_ = true; }
   /// Gives up that much of the reserve, or the rest. False if none is left.
   bool release(std::uint64_t size_bytes);
@@ -99,9 +105,10 @@ private:
   std::mutex mutex_;             ///< guards all that follows
   std::vector<pending> pending_; ///< oldest first
   std::uint64_t last_id_ = 0;
-  bool last_was_slow_ = false; ///< of the synced writes
-  bool any_was_slow_ = false;  ///< since the previous sample
-  std::string journal_folder_; ///< empty: it is in the directory
+  bool last_was_slow_ = false;                          ///< of the synced writes
+  bool any_was_slow_ = false;                           ///< since the previous sample
+  std::string journal_folder_;                          ///< empty: it is in the directory
+  std::map<std::string, std::string> refused_removals_; ///< the errors, by path
 };
 
 } // namespace troupe::storage

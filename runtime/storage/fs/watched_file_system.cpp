@@ -48,6 +48,16 @@ struct watched_place {
     auto present = disk ? disk->check_presence() : result<void>{};
     return present.and_then([&] { return watched_place{disk, !has_reserve}.growing(work); });
   }
+
+  /// A removal that is not permitted has damaged nothing, so it becomes an error after which the caller may try again.
+  result<void> after_removal(const std::string& path, result<void> outcome) const {
+    if (!disk)
+      return outcome;
+    disk->note_removal(path, outcome);
+    if (!outcome && outcome.error() == errc::permission_denied)
+      return fail(errc::busy, outcome.error().detail);
+    return outcome;
+  }
 };
 
 class watched_file final : public file {
@@ -125,9 +135,12 @@ public:
   result<std::vector<std::string>> list(const std::string& path) const override { return plain_.list(path); }
   result<bool> exists(const std::string& path) const override { return plain_.exists(path); }
   result<void> remove(const std::string& path) override {
-    return place_of(path).timed([&] { return plain_.remove(path); });
+    const auto place = place_of(path);
+    return place.after_removal(path, place.timed([&] { return plain_.remove(path); }));
   }
-  result<void> remove_all(const std::string& path) override { return plain_.remove_all(path); }
+  result<void> remove_all(const std::string& path) override {
+    return place_of(path).after_removal(path, plain_.remove_all(path));
+  }
   result<void> rename(const std::string& from, const std::string& to) override {
     return place_of(to).creating([&] { return plain_.rename(from, to); });
   }

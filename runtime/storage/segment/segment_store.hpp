@@ -101,6 +101,8 @@ public:
   void end_removal();
   /// Whether there is something that the checkpoint file does not say yet.
   bool has_news() const noexcept { return dirty_; }
+  /// Whether a removal has failed since the last checkpoint. The next checkpoint makes it begin again.
+  bool has_failed_removal() const noexcept { return has_failed_removal_; }
   /// Makes has_news() true.
   void request_checkpoint() noexcept { dirty_ = true; }
   /// has_news(), or files are left to be removed.
@@ -165,6 +167,7 @@ private:
   std::uint64_t forgotten_removal_ = 0;
   std::set<topic_partition> doomed_; ///< removed_ whose files are not gone yet
   std::set<segment_garbage> garbage_;
+  bool has_failed_removal_ = false;
   std::vector<segment_garbage> removable_segments_;   ///< of garbage_: the checkpoint on disk says so
   std::vector<topic_partition> removable_partitions_; ///< of doomed_, likewise
   std::shared_ptr<removal_task> removal_;             ///< begun and not ended

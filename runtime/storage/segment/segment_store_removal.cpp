@@ -65,6 +65,7 @@ result<void> segment_store::commit_checkpoint() {
   if (auto written = checkpoint_->write(removed, garbage_); !written)
     return written;
   dirty_ = false;
+  has_failed_removal_ = false;
   removable_segments_.assign(garbage_.begin(), garbage_.end());
   if (removal_) // once it has ended, a new segment may take one of these names
     for (const auto& target : removal_->segments)
@@ -133,11 +134,15 @@ void segment_store::end_removal() {
   for (const auto& [garbage, outcome] : task->segments)
     if (outcome == progress::removed)
       garbage_.erase(garbage);
+    else
+      has_failed_removal_ = true;
   for (const auto& [partition, outcome] : task->partitions) {
     if (outcome == progress::removed)
       note_removed(partition);
     else if (outcome == progress::unfinished)
       removable_partitions_.push_back(partition);
+    else
+      has_failed_removal_ = true;
   }
 }
 

@@ -1,4 +1,4 @@
-"""Real ext4, XFS and overlayfs in loop devices: full, frozen, failed, copied and mounted again."""
+"""Real ext4, XFS, btrfs and overlayfs in loop devices: full, frozen, failed, copied and mounted again."""
 
 import contextlib
 import fcntl
@@ -14,7 +14,7 @@ import node
 import process
 import wire
 from commands import run
-from report import Cases, Skip, check, check_equal
+from report import Cases, Skip, check, check_equal, expect
 
 cases = Cases("file_systems")
 CACHED = {"write.caching": "true", "flush.ms": "600000"}
@@ -26,8 +26,8 @@ FS_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 class Volume:
     """A thinly provisioned file system in a pool. `path` is where it is used; overlayfs lies on XFS."""
 
-    def __init__(self, kind):
-        self.kind, self.folder = kind, pathlib.Path(process.workdir(kind))
+    def __init__(self, kind, sector_bytes=512):
+        self.kind, self.folder, self.sector_bytes = kind, pathlib.Path(process.workdir(kind)), sector_bytes
         self.pool, self.device = self.folder / "pool", self.folder / "device"
         self.path = self.folder / "overlay" if kind == "overlay" else self.device
         self.image = self.pool / "image"
@@ -39,7 +39,8 @@ class Volume:
             path.mkdir()
         run("mount", "-t", "tmpfs", "-o", "size=450m", "troupe-test", self.pool)
         run("truncate", "-s", "400M", self.image)
-        run(*(["mkfs.ext4", "-m0", "-b4096"] if self.kind == "ext4" else ["mkfs.xfs"]), "-q", self.image)
+        xfs = ["mkfs.xfs", "-s", f"size={self.sector_bytes}", "-b", f"size={max(self.sector_bytes, 4096)}"]
+        run(*{"ext4": ["mkfs.ext4", "-m0", "-b4096"], "btrfs": ["mkfs.btrfs"]}.get(self.kind, xfs), "-q", self.image)
         self.mount()
         return self
 
@@ -48,7 +49,14 @@ class Volume:
             process.run(["umount", "--lazy", str(path)])
 
     def mount(self):
-        run("mount", "-o", "loop", self.image, self.device)
+        attached = run("losetup", "--find", "--show", "--sector-size", self.sector_bytes, self.image, code=None)
+        if attached.returncode != 0:
+            self.__exit__()
+            raise Skip(f"the kernel has no loop devices with sectors of {self.sector_bytes} bytes")
+        try:
+            run("mount", attached.text.strip(), self.device)
+        finally:
+            run("losetup", "--detach", attached.text.strip())  # takes effect once it is unmounted
         if self.kind == "overlay":
             layers = {name: self.device / name for name in ("lowerdir", "upperdir", "workdir")}
             for path in layers.values():
@@ -189,6 +197,49 @@ def a_bad_page_is_read_again(volume, broker):
                 device[at] = letter
             check(b"Record-000500" in segment.read_bytes(), "the page cache has the right byte")
     check(broker.start().values("events") == records, "records are missing")
+
+
+@cases.case
+def sectors_above_the_block_size_use_the_page_cache():
+    with Volume("xfs", 8192) as volume, volume.node() as broker:
+        broker.create_topic("events")
+        check_restart(volume, broker, write(broker, "events", 10))
+        check_equal(len(broker.values("events")), 10, "the records")
+
+
+@cases.case
+def the_reserve_lasts_on_btrfs():
+    with Volume("btrfs") as volume:
+        broker = node.Node(volume.folder / "node", data=volume.path / "data", settings={"journal_files": 2})
+        with broker:
+            broker.create_topic("events")
+            reserve = broker.data / "reserve"
+            expect(lambda: reserve.stat().st_size, 8 << 20, "the reserve")
+            with filled(volume.path):
+                for change in range(50):
+                    broker.run("topic", "alter", "events", "-o", f"retention.ms={10**10 + change}", "--yes")
+                check(reserve.stat().st_size > 4 << 20, f"{reserve.stat().st_size} bytes of the reserve are left")
+
+
+@cases.case
+def a_segment_that_may_not_be_removed_is_a_warning_until_it_can_be():
+    with Volume("ext4") as volume:
+        settings = {**SMALL, "admin_listener": f"127.0.0.1:{process.free_port()}"}
+        with node.Node(volume.folder / "node", data=volume.path / "data", settings=settings) as broker:
+
+            def is_warned():
+                return "cannot remove" in broker.run("status", "--admin", broker.admin, code=None).text
+
+            broker.create_topic("events", configs={"segment.bytes": str(1 << 20)})
+            write(broker, "events", 400)
+            broker.stop()
+            oldest = min(broker.data.glob("topics/*/0/*.log"))
+            run("chattr", "+i", oldest)
+            broker.start().run("topic", "delete-records", "events", "--partition", 0, "--before", 390, "--yes")
+            expect(is_warned, True, "the warning")
+            check_equal(write(broker, "events", 10), 10, "acknowledged records")
+            run("chattr", "-i", oldest)
+            expect(lambda: (oldest.exists(), is_warned()), (False, False), "the segment and the warning")
 
 
 def on_volume(case, kind):

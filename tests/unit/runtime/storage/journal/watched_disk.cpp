@@ -83,6 +83,25 @@ CAF_TEST(the reserve takes the empty segment that a deletion creates) {
   CAF_CHECK(disk->reserved_bytes() < reserve_bytes);
 }
 
+CAF_TEST(the reserve is allocated and released in whole steps) {
+  constexpr std::uint64_t step_bytes = 32 * limits::kib;
+  CAF_CHECK(disk->release(1) && disk->reserved_bytes() == reserve_bytes - step_bytes);
+  CAF_CHECK(disk->release(step_bytes + 1) && disk->reserved_bytes() == reserve_bytes - 3 * step_bytes);
+  auto allocations = 0;
+  plain.on_operation = [&](std::string_view kind, const std::string&) { allocations += kind == "allocate" ? 1 : 0; };
+  disk->probe();
+  CAF_CHECK(allocations == 3 && disk->reserved_bytes() == reserve_bytes);
+}
+
+CAF_TEST(a removal that is not permitted may be repeated and is reported while the file exists) {
+  CAF_REQUIRE(write_synced("data/topics/a") && write_synced("data/topics/b"));
+  plain.fail_always("remove", "data/topics", errc::permission_denied);
+  CAF_CHECK(may_pass(files->remove("data/topics/a").error()) && may_pass(files->remove("data/topics/b").error()));
+  plain.clear_failures();
+  CAF_CHECK(files->remove("data/topics/a") && disk->refused_removal());
+  CAF_CHECK(plain.remove("data/topics/b") && !disk->refused_removal());
+}
+
 CAF_TEST(nothing is created in a directory that has lost its file meta) {
   CAF_REQUIRE(write_file_atomically(*files, "data/meta", "meta") && write_synced("data/checkpoint"));
   CAF_REQUIRE(plain.remove_all("data") && plain.make_directories("data"));
