@@ -66,7 +66,7 @@ struct node_ports {
   /// The gate to the other nodes; empty: peer::start_peers().
   std::function<peer_gate_actor(caf::actor_system&, peer_incarnation)> open_peers{};
   descriptor_budget descriptors{};
-  std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< for listeners configured with port 0
+  std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< of the ports of its listeners
   std::shared_ptr<const security::node_security> security{};     ///< null: created from the options
   std::shared_ptr<const application> actor_types{};              ///< besides the built-in ones; may be null
   std::shared_ptr<node_memory> pools{};                          ///< null: created from the options

@@ -5,6 +5,7 @@
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_watch.hpp"
 #include "config/node/host_checks.hpp"
+#include "config/node/http_listener.hpp"
 #include "runtime/net/socket.hpp"
 
 #include <spdlog/spdlog.h>
@@ -12,7 +13,8 @@
 
 namespace troupe {
 
-/// A socket that is bound but does not listen. It keeps a port that the system chose, also while the listener restarts.
+/// A socket that is bound but does not listen. It keeps a port from being given to an outgoing connection, also while
+/// its listener restarts.
 class port_reservation {
 public:
   net::unique_socket socket;
@@ -29,6 +31,30 @@ result<void> choose_port(config::listener_options& listener, node_ports& ports) 
     return fail(std::move(socket));
   listener.port = net::port_of(socket->get());
   ports.reservations.push_back(std::make_shared<port_reservation>(port_reservation{std::move(*socket)}));
+  return {};
+}
+
+/// A node that failed only after it had joined its cluster would leave a registered broker behind.
+result<void> reserve_ports(node_parts& parts) {
+  const auto& options = parts.options;
+  std::vector<std::pair<std::string, net::address>> wanted;
+  auto add = [&](std::string_view option, const net::address& where) {
+    wanted.emplace_back(option, net::address{host_to_bind(where, options), where.port});
+  };
+  if (options.is_broker())
+    for (const auto& listener : options.listeners)
+      add("the Kafka listener", {listener.host, listener.port});
+  for (const auto& [option, where] : config::http_endpoints(options)) {
+    const auto is_open_or_optional = option == "admin_listener" && (parts.admin_listener || where.may_fail);
+    if (!is_open_or_optional)
+      add(option, {where.host, where.port});
+  }
+  for (const auto& [name, where] : wanted) {
+    auto socket = net::bind_to(where);
+    if (!socket)
+      return fail(socket.error().code, name + ' ' + socket.error().detail);
+    parts.ports.reservations.push_back(std::make_shared<port_reservation>(port_reservation{std::move(*socket)}));
+  }
   return {};
 }
 
@@ -112,8 +138,11 @@ result<node_parts> prepare_node(caf::actor_system& system, config::node_options 
   watch_process(recovering.watch);
   auto listener = open_admin_early(system, recovering);
   auto parts = open_node(recovering.options, recovering.ports);
-  if (parts)
-    parts->admin_listener = std::move(listener);
+  if (!parts)
+    return parts;
+  parts->admin_listener = std::move(listener);
+  if (auto reserved = reserve_ports(*parts); !reserved)
+    return fail(std::move(reserved));
   return parts;
 }
 

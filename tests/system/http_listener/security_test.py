@@ -252,6 +252,7 @@ def only_brokers_listen_and_a_taken_port_stops_the_node():
     with socket.create_server(("127.0.0.1", node.web.port)):
         check_equal(node.launch().ended(), 1, "the exit code")
     check_contains(node.log_text(), "http_listener cannot listen")
+    check("node: ready" not in node.log_text() and "kafka_listener" not in node.log_text(), node.log_text())
 
 
 if __name__ == "__main__":
