@@ -80,6 +80,9 @@ read_result<request_head> request_reader::read_head(std::string& input) {
   input.erase(0, used);
   const auto& header = parser_->get();
   request_head head{{}, header.version() > 10, header.keep_alive()};
+  // RFC 9112, section 6.1: a proxy of that version may have found the end of the request elsewhere.
+  if (!head.is_http_1_1 && header.count(beast::field::transfer_encoding) > 0)
+    head.keep_alive = false;
   auto& request = head.request;
   request.method = to_std(header.method_string());
   request.has_body = !parser_->is_done();

@@ -57,6 +57,15 @@ CAF_TEST(a live stream may be silent for hours and its end closes the connection
   CAF_CHECK(session.is_finished());
 }
 
+CAF_TEST(a chunked request of the old protocol version is the last of its connection) {
+  send("POST /a HTTP/1.0\r\nConnection: keep-alive\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n"
+       + get("/b"));
+  CAF_REQUIRE(session.take_request().has_value());
+  session.respond({});
+  CAF_CHECK(take_output().find("Connection: close") != std::string::npos);
+  CAF_CHECK(session.is_finished() && !session.take_request());
+}
+
 CAF_TEST(a live stream announces that its connection cannot be used again) {
   start_live_stream();
   CAF_CHECK(reply.find("Connection: close\r\n") != std::string::npos);
