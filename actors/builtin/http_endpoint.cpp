@@ -1,6 +1,7 @@
 #include "actors/builtin/http_endpoint.hpp"
 
 #include "actors/builtin/credential_file.hpp"
+#include "actors/builtin/webhook_signature.hpp"
 #include "config/node/allowed_url.hpp"
 #include "config/node/store_settings.hpp"
 #include "runtime/base/clock.hpp"
@@ -81,13 +82,11 @@ struct permitted_request {
   }
 
   void read_signing_keys(const node_permissions& node, const std::string& path) {
-    constexpr std::string_view prefix = "whsec_";
     const auto text = read_secret(node, path);
     for (auto line : strings::split(text, '\n')) {
       line = strings::trim(line);
-      const auto key = security::from_base64(line.substr(line.starts_with(prefix) ? prefix.size() : 0)).value_or("");
-      if (!key.empty() && !line.starts_with("whsk_")) // that would be a private key
-        signing_keys.push_back(key);
+      if (const auto key = standard_webhook_key(line))
+        signing_keys.push_back(*key);
       else if (!line.empty() || text.empty())
         throw std::runtime_error{printable(path) + " must have one secret on each line: whsec_ and a key in base64"};
     }

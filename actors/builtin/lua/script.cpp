@@ -109,6 +109,7 @@ void script::add_libraries(lua_State* vm) {
   add_method<&script::reply_later>(vm, "reply_later", this);
   add_method<&script::reply>(vm, "reply", this);
   add_method<&script::refuse>(vm, "refuse", this);
+  add_method<&script::check_webhook>(vm, "check_webhook", this);
   add_method<&script::lookup>(vm, "lookup", this);
   add_method<&script::decoded_key>(vm, "decoded_key", this);
   add_method<&script::schedule>(vm, "schedule", this);
@@ -450,6 +451,12 @@ int script::refuse(lua_State* vm) {
   if (call_.input == nullptr || !is_ask(*call_.input, in))
     raise_error(vm, refused.text());
   sandbox::of(vm).abort_call(vm, std::make_exception_ptr(refused), refused.what());
+}
+
+int script::check_webhook(lua_State* vm) {
+  if (call_.input == nullptr)
+    raise_error(vm, "check_webhook() works only during handle()");
+  return secrets_.check_delivery(vm, *call_.input);
 }
 
 int script::lookup(lua_State* vm) {

@@ -85,6 +85,7 @@ private:
   int reply_later(lua_State* vm);
   int reply(lua_State* vm);
   int refuse(lua_State* vm);
+  int check_webhook(lua_State* vm);
   int lookup(lua_State* vm);
   int decoded_key(lua_State* vm);
   int schedule(lua_State* vm);

@@ -1,6 +1,7 @@
 #include "actors/builtin/lua/secrets.hpp"
 
 #include "actors/builtin/credential_file.hpp"
+#include "actors/builtin/webhook_signature.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/security/crypto.hpp"
 
@@ -16,6 +17,13 @@ std::optional<std::string_view> claim_at(lua_State* vm, int index) {
   if (lua_type(vm, index) != LUA_TSTRING)
     return std::nullopt;
   return text_at(vm, index);
+}
+
+bool is_signature_of(std::string_view text, const std::string& key, std::string_view claimed) {
+  const auto expected = security::hmac(security::scram_hash::sha_256, key, text);
+  const auto is_hexadecimal = security::equal_in_constant_time(strings::lower(claimed), strings::hex(expected));
+  const auto is_base64 = security::equal_in_constant_time(claimed, security::to_base64(expected));
+  return is_hexadecimal || is_base64;
 }
 
 } // namespace
@@ -50,15 +58,36 @@ std::string secret_functions::secret_at(lua_State* vm, int index) const {
   }
 }
 
+/// The record's timestamp stands for the arrival, so a delivery that has waited in the input is still genuine.
+int secret_functions::check_delivery(lua_State* vm, const message& input) const {
+  const auto sender = webhook_sender_named(text_at(vm, 2));
+  if (!sender)
+    raise_error(vm, "the sender of check_webhook() must be " + std::string{webhook_sender_names});
+  webhook_delivery delivery{input.value(), {}, input.timestamp()};
+  for (const auto& header : input.headers())
+    if (header.value)
+      delivery.headers[strings::lower(header.key)] = *header.value;
+  const auto checked = check_webhook(*sender, secret_at(vm, 1), delivery);
+  if (!checked && checked.error() == errc::invalid_argument) // the record is not at fault
+    throw retry_later{"options.secret_files." + std::string{text_at(vm, 1)} + " is invalid: " + checked.error().detail};
+  lua_pushboolean(vm, checked.has_value());
+  if (checked)
+    return 1;
+  push_text(vm, checked.error().detail);
+  return 2;
+}
+
+/// Stripe and Standard Webhooks both issue secrets that start with whsec_. One signs with the text, and the other with
+/// the bytes that it encodes.
 int secret_functions::is_signed(lua_State* vm) {
   constexpr std::string_view prefix = "sha256=";
-  const auto expected = security::hmac(security::scram_hash::sha_256, secret_at(vm, 1), text_at(vm, 2));
+  const auto secret = secret_at(vm, 1);
+  const auto text = text_at(vm, 2);
   auto claimed = claim_at(vm, 3).value_or("");
   if (claimed.starts_with(prefix))
     claimed.remove_prefix(prefix.size());
-  const auto is_hexadecimal = security::equal_in_constant_time(strings::lower(claimed), strings::hex(expected));
-  const auto is_base64 = security::equal_in_constant_time(claimed, security::to_base64(expected));
-  lua_pushboolean(vm, is_hexadecimal || is_base64);
+  const auto decoded = secret.starts_with("whsec_") ? standard_webhook_key(secret) : std::nullopt;
+  lua_pushboolean(vm, is_signature_of(text, secret, claimed) || (decoded && is_signature_of(text, *decoded, claimed)));
   return 1;
 }
 

@@ -1,8 +1,10 @@
-// troupe.is_signed() and troupe.is_secret(). A script names a secret and never holds it, so it cannot leak one through
-// an output, a log line or an error.
+// troupe.check_webhook(), is_signed() and is_secret(). A script names a secret and never holds it, so it cannot leak
+// one through an output, a log line or an error.
 #pragma once
 
 #include "actors/builtin/lua/sandbox.hpp"
+
+#include <troupe/message.hpp>
 
 #include <map>
 #include <vector>
@@ -22,6 +24,8 @@ public:
   void add_to_table(lua_State* vm);
   /// Throws std::runtime_error unless each file can be read.
   void check_access() const;
+  /// troupe.check_webhook() for this record.
+  int check_delivery(lua_State* vm, const message& input) const;
 
 private:
   std::string read(const std::string& name, const std::string& path) const;
