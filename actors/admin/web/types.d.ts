@@ -14,10 +14,10 @@ type Tone = "good" | "warn" | "bad" | "plain";
 type Assignment = Record<string, number[]>;
 type Offsets = Record<string, number>;
 
-interface Poll<T> { data?: T; error?: string }
+interface Poll<T> { data?: T; error?: string; isDenied?: boolean }
 interface Rates { records_in: number; bytes_in: number; bytes_out: number }
 interface Session {
-  principal: string; can_log_in: boolean; read_only: string | null; describes_cluster: boolean;
+  principal: string; can_log_in: boolean; can_log_out: boolean; read_only: string | null; describes_cluster: boolean;
   node: number; cluster_id: string; version: string;
 }
 
@@ -75,7 +75,11 @@ interface Config { name: string; value: string | null; source: string; read_only
 interface Decoded { schema_id: number; json: string; json_bytes: number }
 type Bytes = { size_bytes: number; text?: string; hex?: string; decoded?: Decoded; decode_error?: string } | null;
 interface LogRecord { partition: number; offset: number; timestamp_ms: number; key: Bytes; value: Bytes; headers: { key: Bytes; value: Bytes }[] }
-interface RecordPage { records: LogRecord[]; errors: string[]; remaining: number; from: Offsets; to: Offsets; ends: Offsets }
+interface RecordPage {
+  records: LogRecord[]; errors: string[]; remaining: number; from: Offsets; to: Offsets; ends: Offsets; topic_id: string;
+  /** The partitions that could not be read. Each has an entry at the start of `errors`. */
+  unread: number[];
+}
 
 interface Group {
   name: string; type: string; state: string; member_count: number | null; lag: number | null; error?: string;

@@ -1,6 +1,6 @@
 // The changes on a topic's page.
 import { note, problem } from "../components/basics.js";
-import { Action, checkbox, ConfirmedChange, input, numberInput, parsePairs, select, textArea, timeInput, valueOf } from "../components/forms.js";
+import { Action, checkbox, ConfirmedChange, input, numberInput, select, splitPairs, textArea, timeInput, valueOf } from "../components/forms.js";
 import { DryRun, PreviewedChange } from "../components/previews.js";
 import { table } from "../components/table.js";
 import { change, get, NotFound, useOnce } from "../core/api.js";
@@ -39,7 +39,7 @@ function Produce({ name, partitions }) {
       if (record[part] == null || chosen === PLAIN) Object.assign(record, { [`${part}_schema`]: null, [`${part}_message`]: null });
       else record[`${part}_schema`] = chosen ?? (await lookups[part])?.subject;
     }
-    const written = await change("records/produce", { ...record, headers: parsePairs(headers) });
+    const written = await change("records/produce", { ...record, headers: splitPairs(headers) });
     return `Produced to partition ${written.partition} at offset ${written.offset}.`;
   }
   return h(Action, { label: "Produce", title: "Produce a record", look: "primary", run, onOpen },

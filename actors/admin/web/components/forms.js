@@ -1,6 +1,7 @@
 // Inputs, dialogs, and the buttons that change the cluster.
 import { change, messageOf, post } from "../core/api.js";
 import { Fragment, h, useLayoutEffect, useRef, useSession, useState } from "../core/preact.js";
+import { useRemembered } from "../core/router.js";
 import { button, problem, toolbar } from "./basics.js";
 
 /** @param {string} label @param {Content} control */
@@ -31,11 +32,14 @@ export const checkbox = (label, name, attributes) => h("label", { class: "check"
 /** Side by side, as far as they fit. @param {Content[]} controls */
 export const fieldGrid = (...controls) => h("div", { class: "fields" }, ...controls);
 
-/** @param {string} label @returns {[string, Content]} the text and its search box */
-export function useFilter(label) {
-  const [text, setText] = useState("");
-  const onInput = (/** @type {Event} */ event) => setText(valueOf(event).trim());
-  return [text, h("input", { type: "search", name: "filter", placeholder: label, "aria-label": label, autocomplete: "off", onInput })];
+/** @param {string} label @param {() => void} [onEdit] @returns {[string, Content]} the text and its search box */
+export function useFilter(label, onEdit) {
+  const [text, setText] = useRemembered(label, "");
+  function onInput(/** @type {Event} */ event) {
+    setText(valueOf(event));
+    onEdit?.();
+  }
+  return [text.trim(), h("input", { type: "search", name: "filter", value: text, placeholder: label, "aria-label": label, autocomplete: "off", onInput })];
 }
 
 /** The fields of a submitted form, without the empty ones. @param {Event} event @returns {Fields} */
@@ -45,14 +49,17 @@ export function submitted(event) {
   return Object.fromEntries(entries.filter(([, value]) => value !== "").map(([name, value]) => [name, String(value)]));
 }
 
-/** Lines of name=value as pairs. */
-export function parsePairs(text = "") {
+/** Lines of name=value as pairs, exactly as typed. */
+export function splitPairs(text = "") {
   return text.split("\n").filter(line => line.trim()).map(line => {
     const at = line.indexOf("=");
     if (at < 0) throw new Error(`"${line}" is not of the form name=value`);
-    return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
+    return [line.slice(0, at), line.slice(at + 1)];
   });
 }
+
+/** Lines of name=value as pairs, without the spaces around each part. */
+export const parsePairs = (text = "") => splitPairs(text).map(pair => pair.map(part => part.trim()));
 
 /** @param {{title: string, onClose: () => void, wide?: boolean, children?: Content}} props */
 export function Dialog({ title, onClose, wide, children }) {

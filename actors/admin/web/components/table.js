@@ -1,6 +1,7 @@
 // Sortable, paged tables. Columns have fixed widths, so a long name cannot push the others away.
 import { count } from "../core/format.js";
-import { h, useEffect, useState } from "../core/preact.js";
+import { h, useEffect } from "../core/preact.js";
+import { useRemembered } from "../core/router.js";
 import { button, note } from "./basics.js";
 
 export const PAGE_ROWS = 50;
@@ -40,7 +41,7 @@ function heading({ title, width, numeric, sort }, view, setView) {
 
 /** @param {{label: string, rows: any[], columns: Column<any>[]} & Options<any>} props */
 function Table({ label, rows, columns, empty = "None.", rowKey, remote }) {
-  const [localView, setLocalView] = useState(/** @type {View} */ ({ skip: 0 }));
+  const [localView, setLocalView] = useRemembered(`table ${label}`, /** @type {View} */ ({ skip: 0 }));
   const { view, setView, total } = remote ?? { view: localView, setView: setLocalView, total: rows.length };
   const turnTo = (/** @type {number} */ skip) => setView({ ...view, skip });
   useEffect(() => {

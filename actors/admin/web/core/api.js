@@ -10,6 +10,12 @@ export class Denied extends Error {}
 
 export class NotFound extends Error {}
 
+/** The cluster is not in the state that the request assumes. */
+export class Conflict extends Error {}
+
+/** The same request may succeed later. */
+export class Unavailable extends Error {}
+
 /** @param {unknown} error */
 export const messageOf = error => (error instanceof Error ? error.message : String(error));
 
@@ -23,7 +29,7 @@ export async function send(path, options) {
     // An absolute URL, because fetch rejects one that inherits user:password@ from the address bar.
     return await fetch(location.origin + path, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) });
   } catch {
-    throw new Error("The node that serves this console did not respond.");
+    throw new Unavailable("The node that serves this console did not respond.");
   }
 }
 
@@ -32,6 +38,8 @@ async function bodyOf(response) {
   if (response.ok) return response.json();
   const { error } = await response.json().catch(() => ({ error: `HTTP status ${response.status}` }));
   if (response.status === 404) throw new NotFound(error);
+  if (response.status === 409) throw new Conflict(error);
+  if ([429, 502, 503, 504].includes(response.status)) throw new Unavailable(error);
   throw [401, 403].includes(response.status) ? new Denied(error) : new Error(error);
 }
 
@@ -69,9 +77,9 @@ export function repeat(load, report, intervalMs = POLL_MS) {
   async function run() {
     try {
       const data = await load();
-      if (!isStopped) report({ data, error: undefined });
+      if (!isStopped) report({ data, error: undefined, isDenied: false });
     } catch (error) {
-      if (!isStopped) report({ error: messageOf(error) });
+      if (!isStopped) report({ error: messageOf(error), isDenied: error instanceof Denied });
       if (error instanceof Denied) return;
     }
     schedule();

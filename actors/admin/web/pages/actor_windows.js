@@ -5,7 +5,7 @@ import { input, select, valueOf } from "../components/forms.js";
 import { usePoll } from "../core/api.js";
 import { plural, sum } from "../core/format.js";
 import { h, useMemo, useState } from "../core/preact.js";
-import { useSearch } from "../records/search.js";
+import { useTail } from "../records/search.js";
 
 const RESULTS_MAX = 500;
 const LINES_MAX = 6;
@@ -47,8 +47,8 @@ function lineOf(closed, opened, key, measure) {
 function Windows({ name, topic }) {
   const [measure, setMeasure] = useState("count");
   const [filter, setFilter] = useState("");
-  const request = useMemo(() => ({ topic, newest_first: true, limit: RESULTS_MAX, field: "key", filter }), [topic, filter]);
-  const { data, error } = useSearch(request, true, false);
+  const request = useMemo(() => ({ topic, limit: RESULTS_MAX, field: "key", filter }), [topic, filter]);
+  const { data, error } = useTail(request, false);
   const results = data?.records.flatMap(resultOf) ?? [];
   const unreadable = (data?.records.length ?? 0) - results.length;
   const state = usePoll("windows", { name, limit: RESULTS_MAX });

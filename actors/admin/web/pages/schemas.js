@@ -7,8 +7,8 @@ import { table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
 import { count, plain } from "../core/format.js";
 import { indentJson } from "../core/json.js";
-import { h, useEffect, useMemo, useState } from "../core/preact.js";
-import { navigate, pageUrl } from "../core/router.js";
+import { h, useMemo } from "../core/preact.js";
+import { navigate, pageUrl, useRemembered } from "../core/router.js";
 
 const POLL_MS = 10000; // a page of subjects costs the registry a request for each
 const NO_REGISTRY = "This node has no schema registry. Set schema_registry_listener to run one, or schema_registry_url to use another.";
@@ -33,9 +33,8 @@ const comparable = ({ schema, references }) =>
   [indentJson(schema).trimEnd(), ...references.map(one => `reference ${one.name}: ${one.subject}, version ${one.version}`)].join("\n");
 
 export function SubjectsPage() {
-  const [filter, filterBox] = useFilter("Filter subjects");
-  const [view, setView] = useState({ skip: 0 });
-  useEffect(() => setView({ skip: 0 }), [filter]);
+  const [view, setView] = useRemembered("view", { skip: 0 });
+  const [filter, filterBox] = useFilter("Filter subjects", () => setView({ skip: 0 }));
   const poll = usePoll("subjects", { filter, ...view }, undefined, POLL_MS);
   return page("Schemas", poll.data?.registry === "built-in" && registerAction(), card("Subjects", toolbar(filterBox), loaded(poll, ({ registry, subjects, count: total }) => [
     registry === "external" && note("From the registry that schema_registry_url names. Change it with troupe schema."),

@@ -7,8 +7,8 @@ import { table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
 import { byteRate, bytes, count, duration, plain } from "../core/format.js";
 import { sampleRates } from "../core/history.js";
-import { h, useState } from "../core/preact.js";
-import { pageUrl } from "../core/router.js";
+import { h } from "../core/preact.js";
+import { pageUrl, useRemembered } from "../core/router.js";
 import { RecordBrowser } from "../records/browser.js";
 import { GroupList } from "./groups.js";
 import { topicHealth } from "./topics.js";
@@ -50,14 +50,14 @@ const TIER_COLUMNS = [
 /** @param {{query: Fields}} props */
 export function TopicPage({ query }) {
   const { name } = query;
-  const [view, setView] = useState({ skip: 0 });
+  const [view, setView] = useRemembered("view", { skip: 0 });
   const poll = usePoll("topic", { name, ...view }, topic => sampleRates(`topic ${name}`, topic.rates));
   return page(name, poll.data && !poll.data.internal && topicActions(poll.data), loaded(poll, topic => [
     topic.mirror && warning(["This topic is a read-only mirror. It becomes writable when ",
       topic.link ? h("a", { href: pageUrl("link", { name: topic.link }) }, `link ${topic.link}`) : "its cluster link", " is promoted or failed over."]),
     topic.tier?.problems.map(text => problem(`Object store: ${text}`)),
     tiles({
-      Partitions: count(topic.partitions), Replicas: topic.replication_factor, Records: count(topic.records), Size: bytes(topic.size_bytes),
+      Partitions: count(topic.partitions), Replicas: topic.replication_factor, "Records, at most": count(topic.records), Size: bytes(topic.size_bytes),
       ...topic.tier && { [topic.tier.kind === "tiered" ? "Remote size" : "Backup size"]: bytes(topic.tier.size_bytes) },
       In: byteRate(topic.rates?.bytes_in), Out: byteRate(topic.rates?.bytes_out), Health: badge(...topicHealth(topic)),
     }),

@@ -1,13 +1,13 @@
 // The record browser of a topic.
-import { button, card, loaded, note, problem } from "../components/basics.js";
+import { button, card, loaded, note, problem, warning } from "../components/basics.js";
 import { checkbox, input, numberInput, select, submitted, timeInput, valueOf } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { plural, timestamp } from "../core/format.js";
 import { h, useLayoutEffect, useRef, useState } from "../core/preact.js";
-import { pageUrl, parseRoute } from "../core/router.js";
+import { pageUrl, parseRoute, recalled, remember } from "../core/router.js";
 import { Export } from "./export.js";
 import { preview, RecordDialog } from "./record.js";
-import { useSearch } from "./search.js";
+import { cursorOf, hasMore, usePage, useTail } from "./search.js";
 
 const STARTS = [["newest", "Newest"], ["live", "Live tail"], ["oldest", "Oldest"], ["offset", "Offset"], ["time", "Time"]];
 const FIELDS = [["", "Anywhere"], ["key", "Key"], ["value", "Value"], ["headers", "Headers"]];
@@ -22,7 +22,23 @@ function searchInUrl(topic) {
   const start = (fields.offset && "offset") || (fields.time_ms && "time") || (["live", "oldest"].includes(named) ? named : "newest");
   /** @type {object} */
   const request = { ...fields, topic, newest_first: start === "newest" || start === "live" };
-  return { fields: { ...fields, start }, requests: [request], isLive: start === "live", isPaused: false };
+  /** @type {object[]} */
+  const laterPages = recalled("pages") ?? [];
+  return { fields: { ...fields, start }, requests: [request, ...laterPages], isLive: start === "live", isPaused: false };
+}
+
+/** The search in words. @param {Fields} fields */
+function described({ start, offset, time_ms: time, partition, filter, field, where, regex, uncommitted }) {
+  const conditions = [
+    partition && `in partition ${partition}`,
+    offset && `from offset ${offset}`,
+    time && `since ${timestamp(Number(time))}`,
+    filter && `${regex === "true" ? "matching" : "containing"} "${filter}"${field ? ` in the ${field}` : ""}`,
+    where && `with ${where}`,
+  ].filter(Boolean);
+  const subject = conditions.length > 0 ? `records ${conditions.join(", ")}` : "all records, without a filter";
+  const kept = ["newest", "live"].includes(start) ? "newest" : "oldest";
+  return `${subject}${uncommitted === "true" ? ", including uncommitted ones" : ""}. A limit keeps the ${kept}`;
 }
 
 /** @param {{partitions: number, initial: Fields, onSearch: (fields: Fields) => void}} props */
@@ -67,6 +83,10 @@ function decodeNote(records) {
   return cause && note(`Some records are not decoded: ${cause}`);
 }
 
+/** @param {Maybe<import("./tail.js").Tail>} tail @param {boolean} isPaused */
+const tailStatus = (tail, isPaused) => note([isPaused ? "Paused" : "Following new records",
+  tail?.behind ? `; ${plural(tail.behind, "offset")} behind` : "", tail?.skipped ? `; skipped ${plural(tail.skipped, "offset")} to keep up` : ""]);
+
 /** @param {{topic: Topic}} props */
 export function RecordBrowser({ topic }) {
   const [search, setSearch] = useState(() => searchInUrl(topic.name));
@@ -82,29 +102,38 @@ export function RecordBrowser({ topic }) {
   function onSearch(/** @type {Fields} */ { time, ...fields }) {
     const url = pageUrl("topic", { name: topic.name, ...fields, time_ms: time && new Date(time).getTime() });
     if (url !== location.hash) history.pushState(null, "", url); // without a hashchange event, so the focus stays
+    remember("pages", []);
     setSearch(searchInUrl(topic.name));
   }
-  const [opened, open] = useState(/** @type {LogRecord | null} */ (null));
+  const [opened, open] = useState(/** @type {{record: LogRecord, topicId?: string} | null} */ (null));
   const { requests, isLive, isPaused } = search;
-  const state = useSearch(requests[requests.length - 1], isLive, isPaused);
-  const { data, isBusy, skipped } = state;
-  const turnTo = (/** @type {object[]} */ pages) => setSearch({ ...search, requests: pages, isPaused: false });
+  const request = requests[requests.length - 1];
+  const tail = useTail(isLive ? request : null, isPaused);
+  const page = usePage(isLive ? null : request, isPaused);
+  const { data, isBusy } = page;
+  function turnTo(/** @type {object[]} */ pages) {
+    setSearch({ ...search, requests: pages, isPaused: false });
+    remember("pages", pages.slice(1));
+  }
   const togglePause = () => setSearch({ ...search, isPaused: !isPaused });
-  const controls = isLive ? [
-    note([isPaused ? "Paused" : "Following new records", skipped ? `; skipped ${plural(skipped, "offset")} to keep up` : ""]),
-    button("Pause", togglePause, { "aria-pressed": isPaused }),
-  ] : [
+  const controls = isLive ? [tailStatus(tail.data, isPaused), button("Pause", togglePause, { "aria-pressed": isPaused })] : [
     note([isBusy ? "Searching…" : `Page ${requests.length}`, data?.remaining ? ` · ${plural(data.remaining, "more offset")}` : ""]),
     isBusy && button("Stop", togglePause),
     button("Previous", () => turnTo(requests.slice(0, -1)), { disabled: requests.length === 1 }),
-    button("Next", () => turnTo([...requests, { ...requests[0], from: data?.from, to: data?.to }]), { disabled: isBusy || !data?.remaining }),
+    button("Next", () => data && turnTo([...requests, { ...requests[0], ...cursorOf(data) }]), { disabled: isBusy || !data || !hasMore(data) }),
   ];
+  /** @param {{records: LogRecord[], errors: string[]}} found @param {string | undefined} topicId @param {boolean} isOver */
+  const results = ({ records, errors }, topicId, isOver) => [problem(errors.slice(0, 5).join("; ")), decodeNote(records),
+    recordTable(records, record => open({ record, topicId }), isOver ? "No records found." : "No records so far.")];
+  function content() {
+    if (isPaused && !(isLive ? tail.data : data)) return note("Stopped before any record was found.");
+    if (!isLive) return loaded(page, found => results(found, found.topic_id, !hasMore(found)));
+    return loaded(tail, found => [found.isRecreated && warning("The topic was deleted and created again. The tail has started over."),
+      results(found, found.topicId, false)]);
+  }
   return card("Records",
     h("div", { class: "toolbar spread" },
       h(SearchForm, { key: visits, partitions: topic.partitions, initial: search.fields, onSearch }),
-      h("div", { class: "toolbar" }, controls, h(Export, { topic: topic.name, request: requests[0] }))),
-    loaded(state, ({ records, errors, remaining }) =>
-      [problem(errors.slice(0, 5).join("; ")), decodeNote(records),
-        recordTable(records, open, remaining > 0 || isLive ? "No records so far." : "No records found.")]),
-    opened && h(RecordDialog, { topic: topic.name, record: opened, onClose: () => open(null) }));
+      h("div", { class: "toolbar" }, controls, h(Export, { topic: topic.name, request: requests[0], search: described(search.fields) }))),
+    content(), opened && h(RecordDialog, { topic: topic.name, ...opened, onClose: () => open(null) }));
 }

@@ -1,9 +1,10 @@
 // Saves the records of a search as JSON lines or CSV.
 import { note } from "../components/basics.js";
 import { Action, numberInput, select } from "../components/forms.js";
-import { post } from "../core/api.js";
+import { messageOf, post, Unavailable } from "../core/api.js";
 import { bytes, plural } from "../core/format.js";
 import { h, useEffect, useRef, useState } from "../core/preact.js";
+import { cursorOf } from "./search.js";
 
 const PAGE_RECORDS = 200;
 const RECORDS_MAX = 100000;
@@ -11,18 +12,48 @@ const CHARACTERS_MAX = 256 * 2 ** 20;
 /** The node sends no more headers than this in a list, and for a single record. */
 const LISTED_HEADERS_MAX = 16;
 const HEADERS_MAX = 1000;
+/** Longer than a cluster takes to replace a leader that hangs. */
+const PATIENCE_MS = 60000;
+const RETRY_MS = 500;
 const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** @param {string} name @param {string} type @param {string[]} parts */
-export function saveFile(name, type, parts) {
+function saveFile(name, type, parts) {
   const href = URL.createObjectURL(new Blob(parts, { type }));
   Object.assign(document.createElement("a"), { href, download: name }).click();
   URL.revokeObjectURL(href);
 }
 
-/** @param {string} topic @param {LogRecord} record @returns {Promise<RecordPage>} */
-export const readAlone = (topic, { partition, offset }) =>
-  post("records/search", { topic, partition, offset, to: { [partition]: offset + 1 }, limit: 1, uncommitted: true });
+/** The request for one whole record. @param {string} topic @param {string | undefined} topicId @param {LogRecord} record */
+export const recordRequest = (topic, topicId, { partition, offset }) =>
+  ({ topic, topic_id: topicId, partition, offset, to: { [partition]: offset + 1 }, limit: 1, uncommitted: true });
+
+/**
+ * Repeats a request until every partition is read. Going on without one would fill the limit with the wrong records.
+ * @param {object} request
+ * @param {(cause: string) => void} onWait may throw to give up
+ * @returns {Promise<RecordPage>}
+ */
+async function readPatiently(request, onWait) {
+  const deadline = Date.now() + PATIENCE_MS;
+  for (;;) {
+    let cause;
+    try {
+      /** @type {RecordPage} */
+      const page = await post("records/search", request);
+      if (page.errors.length === 0) return page;
+      if (page.unread.length === 0) throw new Error(`The export would be incomplete: ${page.errors[0]}`);
+      [cause] = page.errors;
+    } catch (error) {
+      if (!(error instanceof Unavailable)) throw error;
+      cause = messageOf(error);
+    }
+    if (Date.now() > deadline) throw new Error(`The export would be incomplete: ${cause}`);
+    onWait(cause);
+    await new Promise(resolve => { setTimeout(resolve, RETRY_MS); });
+  }
+}
 
 /** @param {Bytes} data */
 function isTruncated(data) {
@@ -34,13 +65,22 @@ function isTruncated(data) {
 const isWhole = ({ key, value, headers }, headersMax) =>
   headers.length < headersMax && ![key, value, ...headers.flatMap(header => [header.key, header.value])].some(isTruncated);
 
-/** @param {string} topic @param {LogRecord} listed */
-async function wholeRecord(topic, listed) {
+/** @param {LogRecord} listed @param {() => Promise<RecordPage>} readAlone */
+async function wholeRecord(listed, readAlone) {
   if (isWhole(listed, LISTED_HEADERS_MAX)) return listed;
-  const { records: [record], errors } = await readAlone(topic, listed);
+  const { records: [record], errors } = await readAlone();
   if (record && isWhole(record, HEADERS_MAX)) return record;
   const cause = record ? "it is too large for the console; use troupe consume" : errors[0] ?? "it has been deleted";
   throw new Error(`Offset ${listed.offset} of partition ${listed.partition} cannot be exported: ${cause}.`);
+}
+
+/** The node also sends valid UTF-8 in hexadecimal, if it has control characters. @param {string} hex */
+function utf8Of(hex) {
+  try {
+    return decoder.decode(Uint8Array.from(hex.match(/../g) ?? [], pair => parseInt(pair, 16)));
+  } catch {
+    return null;
+  }
 }
 
 export const base64 = (hex = "") => btoa(hex.replace(/../g, pair => String.fromCharCode(parseInt(pair, 16))));
@@ -48,7 +88,8 @@ export const base64 = (hex = "") => btoa(hex.replace(/../g, pair => String.fromC
 /** As `troupe consume --json` writes them. Decoded JSON is not parsed, which would round large numbers. @param {string} name @param {Bytes} data */
 function members(name, data) {
   if (data?.decoded) return `"${name}_schema_id":${data.decoded.schema_id},"${name}":${data.decoded.json}`;
-  const content = data?.hex === undefined ? { [name]: data?.text ?? null } : { [`${name}_base64`]: base64(data.hex) };
+  const text = data?.hex === undefined ? data?.text ?? null : utf8Of(data.hex);
+  const content = data && text === null ? { [`${name}_base64`]: base64(data.hex) } : { [name]: text };
   return JSON.stringify({ ...content, [`${name}_error`]: data?.decode_error }).slice(1, -1);
 }
 
@@ -58,6 +99,12 @@ const headersJson = ({ headers }) => `[${headers.map(({ key, value }) => `{${mem
 /** @param {string} topic @param {LogRecord} record */
 const jsonLine = (topic, record) => `{"topic":${JSON.stringify(topic)},"partition":${record.partition},"offset":${record.offset},`
   + `"timestamp":${record.timestamp_ms},${members("key", record.key)},${members("value", record.value)},"headers":${headersJson(record)}}\n`;
+
+/** Saves one record as a line of an export. @param {string} topic @param {string | undefined} topicId @param {LogRecord} listed */
+export async function downloadRecord(topic, topicId, listed) {
+  const record = await wholeRecord(listed, () => post("records/search", recordRequest(topic, topicId, listed)));
+  saveFile(`${topic}-${record.partition}-${record.offset}.json`, "application/json", [jsonLine(topic, record)]);
+}
 
 /** What a spreadsheet would run as a formula, or turn into a number, a date or a boolean; and the apostrophe itself. */
 const CONVERTED = /^(?:[\s=+\-@'#(.,%＝＋－＠\p{N}\p{Sc}]|(?:true|false)\s*$|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d)/iu;
@@ -86,11 +133,11 @@ const FORMATS = {
 /** Lives as long as the dialog. @param {{text: string, onClose: () => void}} props */
 function Progress({ text, onClose }) {
   useEffect(() => onClose, []);
-  return note(text || "Exports all pages of this search, with whole records, oldest first.");
+  return note(text || "The file has all pages, with whole records, oldest first.");
 }
 
-/** Saves nothing if a partition or a record cannot be read. @param {{topic: string, request: object}} props */
-export function Export({ topic, request }) {
+/** Saves nothing if a partition or a record cannot be read. @param {{topic: string, request: object, search: string}} props */
+export function Export({ topic, request, search }) {
   const [progress, setProgress] = useState("");
   const closings = useRef(0);
   async function run(/** @type {Fields} */ { format, limit }) {
@@ -98,15 +145,20 @@ export function Export({ topic, request }) {
     const opening = closings.current;
     const lines = [];
     let characters = 0;
-    /** @type {RecordPage | undefined} */
+    let cursor = {};
+    /** @type {RecordPage} */
     let page;
+    function onWait(/** @type {string} */ cause) {
+      if (closings.current !== opening) throw new Error("The export was cancelled.");
+      setProgress(`${plural(lines.length, "record")} so far. Waiting: ${cause}`);
+    }
     do {
-      page = /** @type {RecordPage} */ (await post("records/search",
-        { ...request, from: page?.from, to: page?.to, long: true, limit: Math.min(PAGE_RECORDS, Number(limit) - lines.length) }));
-      if (page.errors.length > 0) throw new Error(`The export would be incomplete: ${page.errors[0]}`);
+      page = await readPatiently({ ...request, ...cursor, long: true, limit: Math.min(PAGE_RECORDS, Number(limit) - lines.length) }, onWait);
+      cursor = cursorOf(page);
       for (const record of page.records) {
         if (closings.current !== opening) return null;
-        const text = line(topic, await wholeRecord(topic, record));
+        const alone = recordRequest(topic, page.topic_id, record);
+        const text = line(topic, await wholeRecord(record, () => readPatiently(alone, onWait)));
         characters += text.length;
         if (characters > CHARACTERS_MAX) throw new Error(`The export exceeds ${bytes(CHARACTERS_MAX)}. Export fewer records, or use troupe consume.`);
         lines.push(text);
@@ -118,6 +170,7 @@ export function Export({ topic, request }) {
     return `Exported ${plural(lines.length, "record")}.${page.remaining > 0 ? ` The limit left out ${plural(page.remaining, "offset")}.` : ""}`;
   }
   return h(Action, { label: "Export", title: "Export records", onlyReads: true, run, onOpen: () => setProgress("") },
+    h("p", null, `Exports the last search: ${search}.`),
     select("Format", "format", [["jsonl", "JSON lines"], ["csv", "CSV, for a spreadsheet"]]),
     numberInput("At most this many records", "limit", { min: 1, max: RECORDS_MAX, defaultValue: 10000, required: true }),
     h(Progress, { text: progress, onClose: () => { closings.current++; } }));

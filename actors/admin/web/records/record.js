@@ -2,12 +2,12 @@
 import { button, facts, note, problem, toolbar } from "../components/basics.js";
 import { Dialog, select, valueOf } from "../components/forms.js";
 import { table } from "../components/table.js";
-import { messageOf } from "../core/api.js";
+import { messageOf, post } from "../core/api.js";
 import { bytes, timestamp } from "../core/format.js";
 import { highlightJson } from "../core/json.js";
 import { h, useEffect, useMemo, useState } from "../core/preact.js";
 import { pageUrl } from "../core/router.js";
-import { base64, readAlone, saveFile } from "./export.js";
+import { base64, downloadRecord, recordRequest } from "./export.js";
 
 const INDENTED_MAX = 200000;
 
@@ -51,18 +51,16 @@ function payload(title, data, view) {
     shownBytes < size && note(`Only the first ${bytes(shownBytes)} are shown.`), data.decode_error && problem(`Not decoded: ${data.decode_error}`)];
 }
 
-/** @param {string} topic @param {LogRecord} record */
-const download = (topic, record) =>
-  saveFile(`${topic}-${record.partition}-${record.offset}.json`, "application/json", [JSON.stringify({ topic, ...record }, null, 2)]);
-
-/** Loads the record again, because a list has only its start. @param {{topic: string, record: LogRecord, onClose: () => void}} props */
-export function RecordDialog({ topic, record: listed, onClose }) {
+/** Loads the record again, because a list has only its start. @param {{topic: string, topicId?: string, record: LogRecord, onClose: () => void}} props */
+export function RecordDialog({ topic, topicId, record: listed, onClose }) {
   const { partition, offset } = listed;
   const [{ data: record = listed, error }, setWhole] = useState(/** @type {Poll<LogRecord>} */ ({}));
   const [view, setView] = useState("");
   useEffect(() => {
-    readAlone(topic, listed).then(page => setWhole({ data: page.records[0], error: page.errors[0] }), cause => setWhole({ error: messageOf(cause) }));
+    post("records/search", recordRequest(topic, topicId, listed))
+      .then(page => setWhole({ data: page.records[0], error: page.errors[0] }), cause => setWhole({ error: messageOf(cause) }));
   }, []);
+  const download = () => downloadRecord(topic, topicId, record).catch(cause => setWhole({ data: record, error: messageOf(cause) }));
   const payloads = useMemo(() => [payload("Key", record.key, view), payload("Value", record.value, view)], [record, view]);
   return h(Dialog, { title: `Partition ${partition}, offset ${offset}`, onClose, wide: true }, problem(error),
     facts({ Timestamp: `${timestamp(record.timestamp_ms)} (${record.timestamp_ms})` }), payloads,
@@ -72,5 +70,5 @@ export function RecordDialog({ topic, record: listed, onClose }) {
     ]),
     select("Show as", "view", [["", "Formatted"], ["raw", "Raw"], ["hex", "Hexadecimal"], ["base64", "Base64"], ["integer", "Integer"]],
       { onChange: (/** @type {Event} */ event) => setView(valueOf(event)) }),
-    toolbar(button("Download", () => download(topic, record)), button("Close", onClose)));
+    toolbar(button("Download", download), button("Close", onClose)));
 }
