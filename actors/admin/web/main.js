@@ -1,5 +1,6 @@
 // The frame around every page: navigation, the node's health and the user.
 import { badge, button, note, page, problem } from "./components/basics.js";
+import { sessionControls } from "./components/session.js";
 import { repeat, send, usePoll } from "./core/api.js";
 import { plural } from "./core/format.js";
 import { sampleRates } from "./core/history.js";
@@ -69,16 +70,13 @@ function Toast() {
   return h("p", { id: "toast", role: "status" }, event instanceof CustomEvent && event.detail);
 }
 
-/** @param {string} section @param {Maybe<Session>} session */
+/** @param {string} section @param {Poll<Session>} session */
 const header = (section, session) => h("header", null,
   button("Skip to the content", () => document.querySelector("main")?.focus(), { class: "skip" }),
   h("span", { class: "brand" }, h("img", { src: "/ui/icon.svg", alt: "" }), "Troupe"),
   h("nav", { "aria-label": "Pages" }, SECTIONS.map(title =>
     h("a", { href: pageUrl(title.toLowerCase()), "aria-current": title.toLowerCase() === section }, title))),
-  h("div", { class: "toolbar", id: "who" },
-    session?.read_only && h("span", { title: session.read_only }, badge("read-only", "warn")),
-    session?.can_log_in && h("a", { href: `/login${location.hash}` }, "Log in"),
-    session && note(`${session.principal} on node ${session.node}`), h(Health, null)));
+  h("div", { class: "toolbar", id: "who" }, sessionControls(session), h(Health, null)));
 
 /** @param {Cluster} cluster */
 function sampleCluster(cluster) {
@@ -88,15 +86,16 @@ function sampleCluster(cluster) {
 
 function App() {
   const { page: name, query } = useRoute();
-  const { data: session, error } = usePoll("session");
+  const sessionPoll = usePoll("session");
+  const session = sessionPoll.isDenied ? null : sessionPoll.data;
   const cluster = usePoll("cluster", session?.describes_cluster ? {} : null, sampleCluster);
   const subject = query.name ?? SECTIONS.find(title => title.toLowerCase() === name) ?? "Not found";
   useEffect(() => {
     document.title = `${subject} · Troupe`;
     scrollTo(0, 0);
   }, [name, subject]);
-  return h(SessionContext.Provider, { value: session }, header(PARENTS[name] ?? name, session),
-    h("main", { key: `${name} ${subject}`, class: "stack", tabIndex: -1 }, session ? content(name, query, session, cluster) : problem(error)),
+  return h(SessionContext.Provider, { value: session }, header(PARENTS[name] ?? name, sessionPoll),
+    h("main", { key: `${name} ${subject}`, class: "stack", tabIndex: -1 }, session ? content(name, query, session, cluster) : problem(sessionPoll.error)),
     h("footer", { class: "toolbar" }, session && note(`Troupe ${session.version} · cluster ${session.cluster_id}`),
       h("a", { href: "/metrics" }, "Metrics"), h("a", { href: "/ui/lib/licenses.txt" }, "Licences")),
     h(Toast, null));

@@ -3,7 +3,7 @@ import { usePoll } from "../core/api.js";
 import { bytes, duration, matches } from "../core/format.js";
 import { h } from "../core/preact.js";
 import { badge, card, loaded, note, toolbar } from "./basics.js";
-import { checkbox, ConfirmedChange, input, useFilter } from "./forms.js";
+import { checkbox, ConfirmedChange, input, select, useFilter } from "./forms.js";
 import { table } from "./table.js";
 
 /** @typedef {{type: "topic" | "broker" | "group", name: string}} Resource */
@@ -18,11 +18,16 @@ function valueCell({ name, value }) {
 
 /** @param {Resource} resource @param {Config} config */
 function editAction(resource, config) {
-  const request = (/** @type {Fields} */ fields) => ({ ...resource, configs: [[config.name, fields.inherit ? null : fields.value ?? ""]] });
-  const done = () => `Changed ${config.name}.`;
+  const request = (/** @type {Fields} */ fields) =>
+    ({ ...resource, ...fields.scope === "cluster" && { name: "" }, configs: [[config.name, fields.inherit ? null : fields.value ?? ""]] });
+  const done = (/** @type {Fields} */ { scope }) => `Changed ${config.name}${scope === "cluster" ? " for all brokers" : ""}.`;
+  const isBroker = resource.type === "broker";
+  const scopes = [["broker", `Broker ${resource.name} only`], ["cluster", "All brokers without a value of their own"]];
+  const isOverridden = config.source === resource.type || (isBroker && config.source === "cluster");
   return h(ConfirmedChange, { label: "Edit", title: config.name, submit: "Save", look: "small", route: "configs/alter", request, done },
-    note(config.documentation),
-    input("Value", "value", { defaultValue: config.value }), config.source === resource.type && checkbox("Remove the override instead", "inherit"));
+    note(config.documentation), input("Value", "value", { defaultValue: config.value }),
+    isBroker && select("Apply to", "scope", config.source === "cluster" ? scopes.toReversed() : scopes),
+    isOverridden && checkbox("Remove the override instead", "inherit"));
 }
 
 /** @param {Resource} resource */

@@ -12,11 +12,14 @@ import { failuresUrl } from "./failures.js";
 /** @type {Record<string, string>} */
 const sicknessLabels = { full_disk: "disk full", slow_disk: "disk slow", hung_disk: "disk hung", stale_metadata: "stale" };
 
-/** @param {Broker} broker */
-function brokerState({ fenced, reachable, sickness }) {
+/** @param {Broker} broker @param {Cluster["balancer"]} balancer */
+function brokerState({ node, fenced, reachable, sickness }, balancer) {
   if (sickness && reachable) return badge(sicknessLabels[sickness.cause] ?? "sick", "bad");
   if (fenced) return badge("down", "bad");
-  return reachable ? badge("alive", "good") : badge("unreachable", "bad");
+  if (!reachable) return badge("unreachable", "bad");
+  const drained = "drained" in balancer && balancer.drained.find(one => one.node === node);
+  if (drained) return badge(drained.replicas > 0 ? "draining" : "drained", "warn");
+  return badge("alive", "good");
 }
 
 /** @param {Cluster} cluster */
@@ -27,7 +30,7 @@ function brokerTable(cluster) {
   });
   return table("Brokers", rows, [
     { title: "Broker", width: 7.5, sort: "node", cell: ({ node }) => [nodeLink(node), node === cluster.self && h("span", { class: "note" }, " (this node)")] },
-    { title: "State", width: 8.5, cell: brokerState },
+    { title: "State", width: 8.5, cell: broker => brokerState(broker, cluster.balancer) },
     { title: "Rack", width: 5.5, cell: ({ rack }) => name(rack ?? "–") },
     { title: "Address", cell: ({ endpoints: [first] }) => name(first ? `${first.host}:${first.port}` : "–") },
     numberColumn("Leaders", "leads", count, 5.5), numberColumn("Replicas", "replicas", count, 5.5), numberColumn("Out of sync", "out_of_sync", count, 6.5),

@@ -16,9 +16,21 @@ function column(title, width) {
   return { title, width, sort: field, cell: (/** @type {Query} */ row) => name(String(row[field] ?? "–") || "(default)") };
 }
 
-const USER_COLUMNS = [column("User"), column("Mechanism"), column("Iterations")];
+const USER_COLUMNS = [column("User"), column("Mechanisms"), column("Iterations")];
 const ACL_COLUMNS = [column("Principal"), column("Permission", 6), column("Operation", 8.5), column("Resource", 8.5), column("Pattern", 5.5), column("Name"), column("Host", 8)];
 const QUOTA_COLUMNS = [column("User"), column("Client id"), column("IP"), column("Quota"), column("Value")];
+
+/** One row for each user, because its actions apply to all of its credentials. @param {Query[]} credentials @returns {Query[]} */
+function userRows(credentials) {
+  /** @type {Map<Query[string], Query[]>} */
+  const byUser = new Map();
+  for (const one of credentials) byUser.set(one.user, [...byUser.get(one.user) ?? [], one]);
+  const listed = (/** @type {Query[]} */ own, /** @type {string} */ field) => [...new Set(own.map(one => one[field]))].join(", ");
+  return [...byUser].map(([user, own]) => ({ user, essential: own[0].essential, mechanisms: listed(own, "mechanism"), iterations: listed(own, "iterations") }));
+}
+
+/** @param {number} existing */
+const existingText = existing => `${plural(existing, "ACL")} ${existing === 1 ? "exists" : "exist"} already.`;
 
 /** @param {typeof ACL_COLUMNS} columns @param {Query} row */
 const rowFacts = (columns, row) => facts(Object.fromEntries(columns.map(one => [one.title, one.cell(row)])));
@@ -49,7 +61,10 @@ const names = (label, field, attributes) => textArea(label, field, { rows: 2, ..
 
 const addAclsAction = () => h(PreviewedChange, {
   label: "Add ACLs", look: "primary", wide: true, route: "acls/create", request: fields => fields,
-  view: ({ acls }) => table("New ACLs", acls, ACL_COLUMNS.map(one => ({ ...one, width: one.width ?? 8 }))), done: ({ acls }) => `Added ${plural(acls.length, "ACL")}.`,
+  view: ({ acls, existing }) => [table("New ACLs", acls, ACL_COLUMNS.map(one => ({ ...one, width: one.width ?? 8 })), { empty: "There is nothing to add." }),
+    existing > 0 && note(existingText(existing))],
+  isPossible: ({ acls }) => acls.length > 0,
+  done: ({ acls, existing }) => `Added ${plural(acls.length, "ACL")}.${existing > 0 ? ` ${existingText(existing)}` : ""}`,
 },
 note("Write one name per line."),
 fieldGrid(names("Principals", "principals", { required: true, placeholder: "Such as User:alice" }), names("Hosts", "hosts", { placeholder: "Any" }),
@@ -76,12 +91,13 @@ function quotaActions(row) {
   h(Action, { label: "Delete", title: "Delete this quota", look: "small", run: sending("quotas/delete", which, "Deleted the quota.") }, rowFacts(QUOTA_COLUMNS, row))];
 }
 
-/** @param {{title: string, route: "users" | "acls" | "quotas", columns: typeof ACL_COLUMNS, add: Content, actions: (row: Query) => Content}} props */
-function Listing({ title, route, columns, add, actions }) {
+/** @param {{title: string, route: "users" | "acls" | "quotas", columns: typeof ACL_COLUMNS, add: Content, actions: (row: Query) => Content,
+ *   rows?: (listed: Query[]) => Query[]}} props */
+function Listing({ title, route, columns, add, actions, rows = listed => listed }) {
   const [filter, filterBox] = useFilter("Filter");
   const isShown = (/** @type {Query} */ row) => matches(columns.map(one => row[one.sort]).join(" "), filter);
   return card(title, h("div", { class: "toolbar spread" }, filterBox, add), loaded(usePoll(route), data =>
-    table(title, Object.values(data).flat().filter(isShown), [...columns, { title: "Change", width: 12, cell: row => toolbar(actions(row)) }],
+    table(title, rows(Object.values(data).flat()).filter(isShown), [...columns, { title: "Change", width: 12, cell: row => toolbar(actions(row)) }],
       { rowKey: row => JSON.stringify(row) })));
 }
 
@@ -92,7 +108,7 @@ const Traffic = () => card("Traffic by client", toolbar(setQuotaAction()), loade
 
 /** @param {Fields} query */
 export const securityPage = query => page("Security", null, tabs("security", query, {
-  Users: h(Listing, { title: "SCRAM users", route: "users", columns: USER_COLUMNS, add: passwordAction(), actions: userActions }),
+  Users: h(Listing, { title: "SCRAM users", route: "users", columns: USER_COLUMNS, add: passwordAction(), actions: userActions, rows: userRows }),
   ACLs: h(Listing, { title: "ACLs", route: "acls", columns: ACL_COLUMNS, add: addAclsAction(), actions: aclActions }),
   Quotas: h(Listing, { title: "Quotas", route: "quotas", columns: QUOTA_COLUMNS, add: setQuotaAction(), actions: quotaActions }),
   Traffic: h(Traffic, null),
