@@ -1,25 +1,34 @@
-"""The URL of a search, and its export."""
+"""The URL of a search, its export, and what Back restores."""
 
+import contextlib
 import csv
 import io
 import json
+import os
 import pathlib
+import signal
 import time
 
 import console_api
 import process
-from report import Cases, check_equal
+from report import Cases, check, check_equal
 
 cases = Cases("dashboard")
 
 
+@contextlib.contextmanager
+def downloading(page, name):
+    """Yields a function that waits for the file and returns its text."""
+    file = pathlib.Path(process.workdir("downloads"), name)
+    page.call("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(file.parent))
+    yield lambda: process.wait_until(lambda: file.exists() and file.read_bytes(), 60, "the download").decode()
+
+
 def exported(page, topic, **fields):
-    folder = pathlib.Path(process.workdir("downloads"))
-    page.call("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
-    page.act("Export", **fields)
-    page.until("!document.querySelector('dialog')")
-    file = folder / f"{topic}.{fields['format']}"
-    return process.wait_until(lambda: file.exists() and file.read_bytes(), 60, "the download").decode()
+    with downloading(page, f"{topic}.{fields['format']}") as download:
+        page.act("Export", **fields)
+        page.until("!document.querySelector('dialog')")
+        return download()
 
 
 @cases.case
@@ -68,3 +77,86 @@ def an_export_has_whole_records_and_text_stays_text(bench):
     lines = exported(page, topic, format="jsonl", limit=2).splitlines()
     check_equal([json.loads(line)["value"] for line in lines], ["line 448", "line 449"], "a limited search")
     page.shows("The limit left out", "#toast")
+
+
+@cases.case
+def bytes_are_saved_as_consume_prints_them(bench):
+    topic = bench.node.create_topic("binary")
+    surrogates = "7aC97biA"  # ed a0 bd ed b8 80
+    records = [{"key_base64": key, "value_base64": surrogates} for key in ("AAAAAQ==", "77u/AQ==", "//79")]
+    bench.node.produce(topic, map(json.dumps, records), "--input-format", "json")
+    printed = bench.node.consume(topic, "--json").rows
+    page = bench.page.go("topic", name=topic, start="oldest")
+    check_equal(page.rows("Records")[0][3:5], ["0x00000001", "0xeda0bdedb880"], "the table")
+    check_equal(list(map(json.loads, exported(page, topic, format="jsonl").splitlines())), printed, "the export")
+    for offset, wanted in enumerate(printed):
+        with downloading(page, f"{topic}-0-{offset}.json") as download:
+            page.until(f"!document.querySelectorAll('tbody button')[{offset}].click()")
+            page.click("Download")
+            check_equal(json.loads(download()), wanted, "the download")
+        page.click("Close")
+
+
+@cases.case
+def a_header_is_stored_as_typed(bench):
+    topic = bench.node.create_topic("typed")
+    bench.page.go("topic", name=topic).act("Produce", value="v", headers="sp= x \n\nempty=")
+    bench.page.rows("Records")
+    wanted = [{"key": "sp", "value": " x "}, {"key": "empty", "value": ""}]
+    check_equal(bench.node.consume(topic, "--json").rows[0]["headers"], wanted, "the headers")
+
+
+@cases.case
+def results_belong_to_their_search(bench):
+    topic = bench.node.create_topic("stopped")
+    console_api.produce(bench.node, topic, [f"line {i}" for i in range(120)])
+    page = bench.page.go("topic", name=topic)
+    page.shows("70 more offsets")
+    page.fill(filter="line 7")
+    page.click("Export")
+    page.shows("the last search: all records, without a filter", "dialog")
+    page.click("Cancel")
+    process.pause(bench.node.pid)
+    try:
+        page.submit()
+        page.click("Stop")
+        page.shows("Stopped before")
+        check_equal(page.value("document.querySelectorAll('tbody tr').length"), 0, "rows of the previous search")
+        check(
+            page.value("[...document.querySelectorAll('button')].find(e => e.textContent === 'Next').disabled"), "Next"
+        )
+    finally:
+        os.kill(bench.node.pid, signal.SIGCONT)
+    page.submit()
+    page.rows("Records", lambda rows: len(rows) == 11)
+    page.click("Export")
+    page.shows('the last search: records containing "line 7"', "dialog")
+    page.click("Cancel")
+
+
+@cases.case
+def back_restores_the_filter_and_the_page(bench):
+    names = [f"back-{i:02}" for i in range(55)]
+    with bench.node.connect() as connection:
+        for name in names[:-1]:
+            check_equal(connection.create_topic(name), 0, name)
+    console_api.produce(bench.node, bench.node.create_topic(names[-1]), [str(i) for i in range(120)])
+    page = bench.page.go("topics")
+    page.fill(filter="back-")
+    page.shows("1–50 of 55")
+    page.click("Next")
+    page.click(names[-1])
+    page.shows("70 more offsets")
+    page.click("Next")
+    page.shows("20 more offsets")
+    page.click("Partitions")
+    page.rows("Partitions")
+    page.value("history.back()")
+    page.rows("Records", lambda rows: rows[0][4] == "69")
+    page.shows("Page 2")
+    page.value("history.back()")
+    page.rows("Topics", lambda rows: [row[0] for row in rows] == names[50:])
+    check_equal(page.value("document.querySelector('[name=filter]').value"), "back-", "the filter")
+    with bench.node.connect() as connection:
+        for name in names:
+            connection.delete_topic(name)
