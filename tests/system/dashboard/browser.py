@@ -32,6 +32,7 @@ class Page:
             pass
         self.numbers = itertools.count(1)
         self.errors = []  # what the page complained about
+        self.login = None  # (user, password) for the browser's prompt, once answer_logins() was called
         for domain in ("Runtime", "Page", "Log", "Accessibility"):
             self.call(f"{domain}.enable")
 
@@ -63,10 +64,25 @@ class Page:
                 if "error" in message:
                     raise AssertionError(f"{method}: {message['error']}")
                 return message["result"]
-            if message.get("method") == "Runtime.exceptionThrown":
+            if message.get("method", "").startswith("Fetch."):
+                self._continue(message["method"], message["params"]["requestId"])
+            elif message.get("method") == "Runtime.exceptionThrown":
                 self.errors.append(str(message["params"]["exceptionDetails"])[:400])
             elif message.get("method") == "Log.entryAdded" and message["params"]["entry"]["source"] in ("security", "javascript"):
                 self.errors.append(message["params"]["entry"]["text"])
+
+    def answer_logins(self, user, password=None):
+        """Fills in the browser's prompts for a password from now on, or cancels them. Requests proceed only during calls."""
+        self.login = user and (user, password)
+        self.call("Fetch.enable", handleAuthRequests=True)
+
+    def _continue(self, event, request):
+        method, params = "Fetch.continueRequest", {"requestId": request}
+        if event == "Fetch.authRequired":
+            method = "Fetch.continueWithAuth"
+            params["authChallengeResponse"] = ({"response": "ProvideCredentials", "username": self.login[0], "password": self.login[1]}
+                                               if self.login else {"response": "CancelAuth"})
+        self._send(json.dumps({"id": next(self.numbers), "method": method, "params": params}))
 
     def value(self, expression):
         got = self.call("Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True)
