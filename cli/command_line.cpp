@@ -82,6 +82,7 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_topic_commands(app, chosen);
   add_produce_command(app, chosen);
   add_consume_command(app, chosen);
+  add_trace_command(app, chosen);
   add_schema_commands(app, chosen);
   add_group_commands(app, chosen);
   add_transaction_commands(app, chosen);

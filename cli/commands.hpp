@@ -29,6 +29,7 @@ void add_group_commands(CLI::App& app, invocation& chosen);
 void add_link_commands(CLI::App& app, invocation& chosen);
 void add_produce_command(CLI::App& app, invocation& chosen);
 void add_consume_command(CLI::App& app, invocation& chosen);
+void add_trace_command(CLI::App& app, invocation& chosen);
 void add_log_commands(CLI::App& app, invocation& chosen);
 void add_bench_commands(CLI::App& app, invocation& chosen);
 void add_init_command(CLI::App& app, invocation& chosen);

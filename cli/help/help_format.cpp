@@ -11,7 +11,7 @@ constexpr std::size_t option_text_column = 30;
 /// A top-level command must be here to appear in the help.
 constexpr std::pair<std::string_view, std::string_view> commands_by_task[] = {
     {"run a cluster", "node up init config try plan apply topology"},
-    {"work with data", "topic produce consume group schema transaction actor"},
+    {"work with data", "topic produce consume trace group schema transaction actor"},
     {"operate and diagnose", "status cluster doctor debug log bench"},
     {"control access", "user acl quota cert"},
     {"migrate and recover", "link tier restore recover bootstrap"},

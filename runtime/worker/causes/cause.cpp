@@ -38,6 +38,16 @@ bool is_cause_name(std::string_view name) {
   return !name.empty() && name.size() <= cause_name_max_bytes && name.find_first_not_of(allowed) == name.npos;
 }
 
+std::optional<record_position> parse_cause_position(std::string_view text) {
+  const auto topic = take_cause_word(text);
+  const auto partition = strings::to_number<std::int32_t>(take_cause_word(text));
+  const auto offset = strings::to_number<std::int64_t>(take_cause_word(text));
+  const auto timestamp_ms = strings::to_number<std::int64_t>(text);
+  if (!is_cause_name(topic) || !partition || !offset || !timestamp_ms || *partition < 0 || *offset < 0)
+    return std::nullopt;
+  return record_position{std::string{topic}, *partition, *offset, *timestamp_ms};
+}
+
 std::optional<window_range> parse_window_range(std::string_view text) {
   const auto start_ms = strings::to_number<std::int64_t>(take_cause_word(text));
   const auto end_ms = strings::to_number<std::int64_t>(take_cause_word(text));
@@ -63,37 +73,23 @@ void append_position(std::string& out, std::string_view topic, std::int32_t part
   append_three_numbers(out, {partition, offset, timestamp_ms});
 }
 
-std::string encode_position(const record_position& position) {
-  std::string text;
-  append_position(text, position.topic, position.partition, position.offset, position.timestamp_ms);
-  return text;
-}
-
 std::string encode_reason(const cause_reason& reason) {
   if (reason.kind == cause_kind::none)
     return {};
   std::string text{name_of(reason.kind)};
+  const auto& at = reason.record;
   if (reason.has_record())
-    return text + ' ' + encode_position(reason.record);
-  append_three_numbers(text, {reason.window.start_ms, reason.window.end_ms, reason.window.key_digest});
+    append_position(text.append(1, ' '), at.topic, at.partition, at.offset, at.timestamp_ms);
+  else
+    append_three_numbers(text, {reason.window.start_ms, reason.window.end_ms, reason.window.key_digest});
   return text;
 }
 
 std::string encode_cause(const cause& what) {
-  auto text = what.actor + ' ' + what.version;
+  auto text = what.actor + ' ' + std::to_string(what.version);
   if (what.reason.kind != cause_kind::none)
     text += ' ' + encode_reason(what.reason);
   return text;
-}
-
-std::optional<record_position> parse_position(std::string_view text) {
-  const auto topic = take_cause_word(text);
-  const auto partition = strings::to_number<std::int32_t>(take_cause_word(text));
-  const auto offset = strings::to_number<std::int64_t>(take_cause_word(text));
-  const auto timestamp_ms = strings::to_number<std::int64_t>(text);
-  if (!is_cause_name(topic) || !partition || !offset || !timestamp_ms || *partition < 0 || *offset < 0)
-    return std::nullopt;
-  return record_position{std::string{topic}, *partition, *offset, *timestamp_ms};
 }
 
 std::optional<cause_reason> parse_reason(std::string_view text) {
@@ -106,7 +102,7 @@ std::optional<cause_reason> parse_reason(std::string_view text) {
       return std::nullopt;
     return cause_reason{.kind = cause_kind::window, .window = *range};
   }
-  auto position = parse_position(text);
+  auto position = parse_cause_position(text);
   for (const auto kind : {cause_kind::record, cause_kind::timer, cause_kind::call})
     if (position && word == name_of(kind))
       return cause_reason{.kind = kind, .record = std::move(*position)};
@@ -115,11 +111,11 @@ std::optional<cause_reason> parse_reason(std::string_view text) {
 
 std::optional<cause> parse_cause(std::string_view text) {
   const auto actor = take_cause_word(text);
-  const auto version = take_cause_word(text);
+  const auto version = strings::to_number<std::int64_t>(take_cause_word(text));
   auto reason = parse_reason(text);
-  if (!is_cause_name(actor) || !is_cause_name(version) || !reason)
+  if (!is_cause_name(actor) || !version || !reason)
     return std::nullopt;
-  return cause{std::string{actor}, std::string{version}, std::move(*reason)};
+  return cause{std::string{actor}, *version, std::move(*reason)};
 }
 
 } // namespace troupe::worker

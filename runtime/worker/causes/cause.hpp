@@ -17,9 +17,6 @@
 
 namespace troupe::worker {
 
-/// A repair gives its copy of an input the position of that input, which the outputs then name as their cause.
-constexpr std::string_view original_header = "troupe.original";
-
 struct record_position {
   std::string topic{};
   std::int32_t partition = 0;
@@ -59,7 +56,7 @@ struct cause_reason {
 
 struct cause {
   std::string actor{};
-  std::string version{}; ///< see metadata::version_of()
+  std::int64_t version = 0; ///< of its definition, as `troupe actor history` lists it
   cause_reason reason{};
 
   bool operator==(const cause&) const = default;
@@ -72,13 +69,11 @@ std::string_view name_of(cause_kind kind);
 /// Allocates nothing if `out` has the capacity.
 void append_position(std::string& out, std::string_view topic, std::int32_t partition, std::int64_t offset,
                      std::int64_t timestamp_ms);
-std::string encode_position(const record_position& position);
 /// Empty for cause_kind::none.
 std::string encode_reason(const cause_reason& reason);
 std::string encode_cause(const cause& what);
 
-// Any client can write these headers. The parsers accept any bytes, and return only names that are safe to print.
-std::optional<record_position> parse_position(std::string_view text);
+// Any client can write this header. The parsers accept any bytes, and return only names that are safe to print.
 std::optional<cause_reason> parse_reason(std::string_view text);
 std::optional<cause> parse_cause(std::string_view text);
 
