@@ -86,6 +86,8 @@ enum class acknowledge_type : std::int8_t {
 struct acknowledgement {
   std::uint64_t id = 0; ///< of an acquired_record
   acknowledge_type type = acknowledge_type::accept;
+  /// Why the record has failed. Troupe adds the first 1,024 bytes to its dead letter. Apache Kafka ignores it.
+  std::string error{};
 };
 
 } // namespace troupe::client

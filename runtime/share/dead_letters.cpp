@@ -13,7 +13,7 @@ std::string_view failure_message(record_state state, letter_format format) {
 }
 
 result<void> add_letter(record::batch_builder& to, const record::record_view& original, const offset_run& dead,
-                        const letter_origin& origin, timestamp_ms now) {
+                        const letter_origin& origin, std::string_view cause, timestamp_ms now) {
   auto partition = std::to_string(origin.partition.value());
   auto position = std::to_string(dead.first.value());
   auto deliveries = std::to_string(dead.deliveries + dead.retries.postponed);
@@ -27,6 +27,8 @@ result<void> add_letter(record::batch_builder& to, const record::record_view& or
                                  {"__dlq.errors.message", failure_message(dead.state, origin.format)}});
   if (!origin.format.has_record)
     return to.add(now, std::nullopt, std::nullopt, headers);
+  if (!cause.empty()) // it may quote the record, so only a letter with the record has it
+    headers.push_back({"__dlq.errors.cause", cause});
   return to.add(now, original.key, original.value, headers);
 }
 
@@ -34,7 +36,7 @@ result<void> add_letter(record::batch_builder& to, const record::record_view& or
 
 result<dead_letters> copy_dead_records(const delivery_window& window, std::span<const data_batch> batches,
                                        const letter_origin& origin, std::size_t max_bytes, timestamp_ms now,
-                                       const window_context& context) {
+                                       const window_context& context, const job_errors& errors) {
   record::batch_builder builder;
   dead_letters made;
   auto has_room = [&] { return builder.empty() || builder.uncompressed_size_bytes() < max_bytes; };
@@ -55,7 +57,7 @@ result<dead_letters> copy_dead_records(const delivery_window& window, std::span<
       if (!records->ok())
         return fail(errc::corrupt);
       if (one && records->offset_of(*one) == run->first)
-        if (auto added = add_letter(builder, *one, *run, origin, now); !added)
+        if (auto added = add_letter(builder, *one, *run, origin, errors.of(run->first), now); !added)
           return fail(std::move(added));
       made.covered.push_back({run->first, run->first + 1});
     }

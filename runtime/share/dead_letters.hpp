@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/share/acquisition.hpp"
+#include "runtime/share/job_errors.hpp"
 
 namespace troupe::share {
 
@@ -28,6 +29,6 @@ struct dead_letters {
 /// damaged.
 result<dead_letters> copy_dead_records(const delivery_window& window, std::span<const data_batch> batches,
                                        const letter_origin& origin, std::size_t max_bytes, timestamp_ms now,
-                                       const window_context& context);
+                                       const window_context& context, const job_errors& errors);
 
 } // namespace troupe::share

@@ -20,6 +20,7 @@ struct acknowledgement {
   offset first;
   offset last;
   acknowledge_type type = acknowledge_type::accept;
+  std::string error{}; ///< why the record at `first` has failed, if its worker has said so
 };
 
 /// Whether a fetch gets postponed records or the others. The numbers are those of ShareFetch.

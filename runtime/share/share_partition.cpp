@@ -63,9 +63,14 @@ void share_partition::acknowledge(waiter& one) {
   const auto& all = one.what.acknowledgements;
   auto applied = window_ ? window_->acknowledge(one.what.member, all, context())
                          : fail(errc::invalid_record_state, "this leader has not delivered it");
-  if (!applied)
+  if (!applied) {
     one.reply.acknowledged = std::move(applied.error());
-  else if (std::ranges::any_of(all, [](const auto& each) { return each.type != acknowledge_type::renew; }))
+    return;
+  }
+  for (const auto& each : all)
+    errors_.note(each);
+  errors_.forget(offset{0}, window_->start());
+  if (std::ranges::any_of(all, [](const auto& each) { return each.type != acknowledge_type::renew; }))
     one.needs_write = true;
 }
 
@@ -122,6 +127,7 @@ void share_partition::unload(errc why) {
   snapshot_.reset();
   short_log_end_ = no_offset;
   letters_.covered.clear();
+  errors_ = {};
   require_write(issued_ + 1);
   for (auto& one : waiters_) {
     if (one.write > stored_ && !one.what.acknowledgements.empty())
@@ -217,8 +223,8 @@ void share_partition::deliver(std::span<const data_batch> batches, bool has_more
 }
 
 void share_partition::copy(std::span<const data_batch> batches) {
-  auto made =
-      copy_dead_records(*window_, batches, origin_, copies_singly_ ? 0 : letters_max_bytes, now_.wall, context());
+  auto made = copy_dead_records(*window_, batches, origin_, copies_singly_ ? 0 : letters_max_bytes, now_.wall,
+                                context(), errors_);
   letters_ = made.value_or(dead_letters{});
   out_.letters = std::exchange(letters_.batch, {});
   copy_.is_in_flight = true;
@@ -226,14 +232,24 @@ void share_partition::copy(std::span<const data_batch> batches) {
     copied(made ? errc::none : made.error().code, now_);
 }
 
+bool share_partition::forget_errors_of_letters() {
+  auto had_error = false;
+  for (const auto& run : letters_.covered)
+    had_error |= errors_.forget(run.first, run.end);
+  return had_error;
+}
+
 void share_partition::copied(errc code, coordinator::moment now) {
   copy_ = {};
   if (code == errc::too_large && letters_.count > 1) {
     copies_singly_ = true;
+  } else if (code == errc::too_large && forget_errors_of_letters()) {
+    return; // the letter may fit without its error
   } else if (code != errc::none) {
     copy_.retry_ms = now.ms + letter_retry_delay_ms;
     out_.letter_error = code;
   } else {
+    forget_errors_of_letters();
     out_.counts.dead_lettered += static_cast<std::uint64_t>(letters_.count);
     for (const auto& run : letters_.covered)
       window_->skip(run.first, std::min(run.end, window_->end()));

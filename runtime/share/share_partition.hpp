@@ -86,6 +86,8 @@ private:
   void choose_turns();
   void deliver(std::span<const data_batch> batches, bool has_more);
   void copy(std::span<const data_batch> batches);
+  /// Returns whether one of the letters in flight had an error.
+  bool forget_errors_of_letters();
   bool is_done(waiter& one);
   void plan_start();
   std::int64_t read_demand_of(const waiter& one);
@@ -119,6 +121,7 @@ private:
   bool is_watching_ = false;         ///< log_grew() follows when readable_end_ is outdated
   std::int64_t record_bytes_ = 1024; ///< the recent average
   dead_letters letters_;
+  job_errors errors_;
   bool must_load_ = false;
   bool copies_singly_ = false; ///< the topic has refused a batch as too large
 };

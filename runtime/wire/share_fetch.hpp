@@ -11,10 +11,14 @@
 
 namespace troupe::wire {
 
+/// A longer error_message is truncated.
+constexpr std::size_t acknowledged_error_max_bytes = 1'024;
+
 struct acknowledgement_batch {
   std::int64_t first_offset = 0;
   std::int64_t last_offset = 0;
   std::vector<std::int8_t> acknowledge_types;
+  std::string error_message{}; ///< Troupe's own: why the first record has failed, for its dead letter
 
   bool operator==(const acknowledgement_batch&) const = default;
 };
@@ -24,6 +28,7 @@ void describe(F& f, acknowledgement_batch& m) {
   f("first_offset", m.first_offset);
   f("last_offset", m.last_offset);
   f("acknowledge_types", m.acknowledge_types);
+  f("error_message", m.error_message, since(1).tagged(10'000));
 }
 
 struct share_request_partition {

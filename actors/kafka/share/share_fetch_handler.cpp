@@ -18,18 +18,19 @@ constexpr std::int32_t share_wait_max_ms = 60'000;
 result<void> read_acknowledgements(const wire::share_request_partition& from, bool may_renew,
                                    std::vector<share::acknowledgement>& into) {
   using share::acknowledge_type;
-  for (const auto& [first, last, types] : from.acknowledgement_batches) {
+  for (const auto& [first, last, types, error_message] : from.acknowledgement_batches) {
     if (first < 0 || last < first || (!into.empty() && offset{first} <= into.back().last))
       return fail(errc::invalid_request, "acknowledgement batches must be ascending and must not overlap");
     if (types.size() != 1 && std::ssize(types) - 1 != last - first)
       return fail(errc::invalid_request, "AcknowledgeTypes must have one entry, or one for each offset");
+    const auto cause = error_message.substr(0, wire::acknowledged_error_max_bytes);
     for (std::int64_t i = 0; i < std::ssize(types); ++i) {
       const acknowledge_type type{types[static_cast<std::size_t>(i)]};
       if ((type < acknowledge_type::gap || type > (may_renew ? acknowledge_type::renew : acknowledge_type::reject))
           && type != acknowledge_type::postpone && type != acknowledge_type::abandon)
         return fail(errc::invalid_request, "an acknowledge type is 0 to 3, or 4 with IsRenewAck");
       if (i == 0 || into.back().type != type)
-        into.push_back({offset{first + i}, {}, type});
+        into.push_back({offset{first + i}, {}, type, i == 0 ? cause : ""});
       into.back().last = offset{types.size() == 1 ? last : first + i};
     }
   }

@@ -50,7 +50,8 @@ bool share_session::acknowledge(const acknowledgement& one) {
     renewals_.insert(one.id);
   } else {
     const auto& held = found->second;
-    add(finished_, held.where, held.at, {held.at, one.type, held.locks});
+    add(finished_, held.where, held.at,
+        {held.at, one.type, held.locks, one.error.substr(0, wire::acknowledged_error_max_bytes)});
     renewals_.erase(one.id);
     held_.erase(found);
   }
@@ -71,10 +72,11 @@ Request share_session::request_with(range_map ranges) {
     auto& batches = entry.acknowledgement_batches;
     for (const auto& [first, range] : by_offset) {
       const auto type = static_cast<std::int8_t>(range.type);
-      if (!batches.empty() && batches.back().last_offset == first - 1 && batches.back().acknowledge_types[0] == type)
+      const auto follows_last = !batches.empty() && batches.back().last_offset == first - 1;
+      if (follows_last && batches.back().acknowledge_types[0] == type && range.error.empty())
         batches.back().last_offset = range.last;
       else
-        batches.push_back({first, range.last, {type}});
+        batches.push_back({first, range.last, {type}, range.error});
       request.is_renew_ack |= range.type == acknowledge_type::renew;
     }
     is_acknowledging_ |= !batches.empty();

@@ -64,6 +64,7 @@ private:
     std::int64_t last = 0;
     acknowledge_type type = acknowledge_type::accept;
     std::shared_ptr<lease> locks;
+    std::string error{};
   };
   /// By partition and first offset.
   using range_map = std::map<topic_partition, std::map<std::int64_t, pending_range>>;

@@ -100,7 +100,7 @@ void queue_machine::commit() {
 std::vector<client::acknowledgement> queue_machine::take_acknowledgements() {
   std::vector<client::acknowledgement> all;
   for (const auto& one : work_.take_verdicts()) {
-    all.push_back({one.input.id, acknowledgement_of(one)});
+    all.push_back({one.input.id, acknowledgement_of(one), one.error});
     count(one.input, all.back().type);
   }
   return all;
@@ -131,7 +131,7 @@ void queue_machine::count(const client::acquired_record& input, client::acknowle
 // --- failures ---
 
 void queue_machine::output_failed(const output_failure& failure) {
-  work_.output_failed(failure.source.delivery, !failure.is_fault_of_record);
+  work_.output_failed(failure.source.delivery, !failure.is_fault_of_record, failure.error.with_record_text());
   if (!failure.is_collateral && has_started())
     reject_output({.error = failure.error, .is_instance_fault = !failure.is_fault_of_record});
 }
@@ -142,9 +142,11 @@ void queue_machine::on_failure(const handler_failure& failure, failure_cause cau
   forget_rejection();
   has_looked_ahead_ = false;
   auto is_to_blame = cause == failure_cause::handler_lost || (failure.input && !failure.is_instance_fault);
-  work_.failed(is_to_blame ? std::optional{failure.is_undecodable ? reject : release} : std::nullopt);
+  work_.failed(is_to_blame ? std::optional{failure.is_undecodable ? reject : release} : std::nullopt,
+               failure.error.with_record_text());
   if (needs_flush() && last_step() != step_kind::records && !failure.is_instance_fault)
-    work_.output_failed(work_list::all_handled, false); // repeating them could fail for ever
+    work_.output_failed(work_list::all_handled, false,
+                        failure.error.with_record_text()); // repeating them could fail for ever
   if (needs_flush())
     work_.repeat_handled();
   if (failure.is_instance_fault && current_phase() != phase::running) // it would never drain

@@ -29,10 +29,10 @@ std::uint64_t work_list::end(acknowledge_type type, steady_instant now) {
   return id;
 }
 
-void work_list::failed(std::optional<acknowledge_type> type) {
+void work_list::failed(std::optional<acknowledge_type> type, std::string error) {
   has_failed_ = true;
   if (current_ && type)
-    verdicts_.push_back({std::move(*current_), *type});
+    verdicts_.push_back({.input = std::move(*current_), .type = *type, .error = std::move(error)});
   else if (current_)
     waiting_.push_front(std::move(*current_));
   current_.reset();
@@ -45,12 +45,17 @@ void work_list::crashed() {
     verdicts_.back().is_failed_run = false;
 }
 
-void work_list::output_failed(std::uint64_t id, bool is_blameless) {
-  for (auto& [key, one] : handled_)
-    if ((key == id || id == all_handled) && is_blameless)
+void work_list::output_failed(std::uint64_t id, bool is_blameless, const std::string& error) {
+  for (auto& [key, one] : handled_) {
+    if (key != id && id != all_handled)
+      continue;
+    if (is_blameless) {
       one.must_repeat = true;
-    else if (key == id || id == all_handled)
+    } else {
       one.type = acknowledge_type::release;
+      one.error = error;
+    }
+  }
 }
 
 void work_list::repeat_handled() {

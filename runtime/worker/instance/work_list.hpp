@@ -23,6 +23,7 @@ public:
     client::acknowledge_type type = client::acknowledge_type::accept;
     bool must_repeat = false;
     bool is_failed_run = true; ///< of a release; false if the record has not run, or has crashed the process
+    std::string error{};       ///< for its dead letter, so with the text of the record
   };
 
   /// A batch should take about `batch_ms`, so that a worker does not hoard slow records.
@@ -39,11 +40,11 @@ public:
   /// The handler has returned. Returns the record's id.
   std::uint64_t end(client::acknowledge_type type, steady_instant now);
   /// The handler has failed. The current record, if any, gets `type` at once; without a type it waits again.
-  void failed(std::optional<client::acknowledge_type> type);
+  void failed(std::optional<client::acknowledge_type> type, std::string error = {});
   /// The handler has crashed the process, so the current record, if any, is released at once.
   void crashed();
   /// The input is released, or handled again if its own output was not at fault.
-  void output_failed(std::uint64_t id, bool is_blameless);
+  void output_failed(std::uint64_t id, bool is_blameless, const std::string& error = {});
   /// The handled records wait again, because their handler has failed before its flush().
   void repeat_handled();
   /// Lets other workers have the rest of a batch that was too large. A release uses up a delivery, so only records in

@@ -104,7 +104,7 @@ struct queue_world {
   /// Returns the worker's demand, and the order in which it wants the jobs.
   std::pair<int, client::retry_order> advance(job_worker& worker) {
     const auto effects = worker.schedule.advance(now_ms());
-    for (const auto& [id, type] : effects.verdicts) {
+    for (const auto& [id, type, cause] : effects.verdicts) {
       const auto [index, at] = worker.deliveries[id];
       const share::acknowledge_type verdict{static_cast<std::int8_t>(type)};
       CAF_REQUIRE(partitions[index].acknowledge(at.value(), at.value(), verdict, worker.name) == errc::none);

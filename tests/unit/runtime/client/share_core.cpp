@@ -87,7 +87,7 @@ struct scripted_cluster {
           text << (request.body.index() == 1 ? "fetch@" : "ack@") << request.broker->value() << ' '
                << body.share_session_epoch;
           for (const auto& topic : body.topics)
-            for (const auto& [first, end, types] : topic.partitions.at(0).acknowledgement_batches)
+            for (const auto& [first, end, types, cause] : topic.partitions.at(0).acknowledgement_batches)
               text << ' ' << "GALJN"[types.at(0)] << first << '-' << end;
         } else {
           text << "heartbeat " << body.member_epoch;

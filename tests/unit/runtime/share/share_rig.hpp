@@ -62,8 +62,12 @@ struct share_rig {
 
   void copy(const bytes& batch) {
     auto count = record::batch_view::parse(batch.view())->record_count();
-    letters += count <= letters_per_batch ? count : 0;
-    core.copied(count <= letters_per_batch ? errc::none : errc::too_large, now);
+    const auto fits = count <= letters_per_batch && batch.size() <= letter_max_bytes;
+    if (fits) {
+      letters += count;
+      last_letters = batch.view();
+    }
+    core.copied(fits ? errc::none : errc::too_large, now);
   }
 
   /// Carries out the core's effects, and wakes it only when it has asked for that.
@@ -170,6 +174,8 @@ struct share_rig {
   int letters = 0;
   std::uint64_t lost = 0;
   int letters_per_batch = 100;
+  std::size_t letter_max_bytes = SIZE_MAX;
+  std::string last_letters; ///< the batch
 };
 
 } // namespace troupe::share
