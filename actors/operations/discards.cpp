@@ -104,6 +104,72 @@ std::vector<admin_requests::tier_partition> uploading_partitions(admin_client& a
   return partitions;
 }
 
+struct record_tally {
+  std::int64_t records = 0;
+  std::int64_t partitions = 0;
+  std::int64_t not_uploaded = 0;
+
+  std::string amount() const { return counted(records, "record") + " in " + counted(partitions, "partition"); }
+  std::string backup_note() const {
+    if (not_uploaded == 0)
+      return {};
+    return " Not yet uploaded to the object store, and so in no backup: " + counted(not_uploaded, "record") + '.';
+  }
+};
+
+/// The records before the offsets `before`, where no_offset is the end of the log.
+result<record_tally> tally_records(admin_client& client, const admin_client::topic_info& topic,
+                                   const admin_client::partition_offsets& before) {
+  auto starts = client.list_offsets(topic, admin_client::earliest);
+  auto ends = starts ? client.list_offsets(topic, admin_client::latest) : starts;
+  if (!ends)
+    return fail(std::move(ends));
+  auto count_from = [&](partition_id partition, offset from) -> std::int64_t {
+    auto cut = before.find(partition);
+    if (cut == before.end() || cut->second > (*ends)[partition]) // the broker refuses an offset beyond the end
+      return 0;
+    auto until = cut->second == no_offset ? (*ends)[partition] : cut->second;
+    return std::max<std::int64_t>(until - std::max(from, (*starts)[partition]), 0);
+  };
+  record_tally tally;
+  for (const auto& [partition, start] : *starts) {
+    tally.records += count_from(partition, start);
+    tally.partitions += count_from(partition, start) > 0;
+  }
+  if (tally.records > 0)
+    for (const auto& one : uploading_partitions(client, topic.name))
+      tally.not_uploaded += count_from(partition_id{one.partition_index}, offset{one.state.end_offset});
+  return tally;
+}
+
+/// Retention deletes whole segments, whose bounds a client cannot see. So only a partition without a newer record is
+/// known to lose its records at once. A segment spans at most `segment_ms`, which bounds the wait of the others.
+result<discard_list> describe_expiry(admin_client& admin, const admin_client::topic_info& topic, timestamp_ms cutoff,
+                                     std::optional<std::int64_t> segment_ms) {
+  auto first_kept = admin.list_offsets(topic, cutoff);
+  if (!first_kept)
+    return fail(std::move(first_kept));
+  auto without_newer = *first_kept;
+  std::erase_if(without_newer, [](const auto& one) { return one.second != no_offset; });
+  std::erase_if(*first_kept, [](const auto& one) { return one.second == no_offset; });
+  const auto at_once = tally_records(admin, topic, without_newer);
+  const auto later = at_once ? tally_records(admin, topic, *first_kept) : at_once;
+  if (!later)
+    return tl::unexpected{later.error()};
+  discard_list warnings;
+  if (at_once->records > 0)
+    warnings.push_back("Topic '" + topic.name + "' loses " + at_once->amount() + " at the next retention check."
+                       + at_once->backup_note());
+  if (later->records > 0)
+    warnings.push_back(
+        "Topic '" + topic.name + "' has " + later->amount()
+        + " past that age, followed by newer ones. They stay until the newest record of their segment "
+          "has expired too"
+        + (segment_ms ? ", which takes up to " + config::format_duration(*segment_ms) + " (segment.ms)." : ".")
+        + later->backup_note());
+  return warnings;
+}
+
 /// The records that the topic's retention.ms no longer covers after the changes.
 discard_list expired_by(admin_client& admin, const std::string& topic, const admin_client::config_changes& changes,
                         const config_list& before) {
@@ -118,7 +184,11 @@ discard_list expired_by(admin_client& admin, const std::string& topic, const adm
       || (discarded_by("retention.ms", after("retention.ms"), before).empty()
           && discarded_by("cleanup.policy", after("cleanup.policy"), before).empty()))
     return {};
-  return discards_before(admin, topic, {admin_requests::start_point::kind::at_time, now_ms - retention_ms});
+  const auto segment_ms = metadata::to_int64(entry_named(before, "segment.ms").value.value_or(""));
+  const auto warnings = admin.describe_topic(topic).and_then([&](const auto& found) {
+    return describe_expiry(admin, found, timestamp_ms{now_ms - retention_ms}, segment_ms);
+  });
+  return warnings ? *warnings : uncounted(topic, warnings.error());
 }
 
 } // namespace
@@ -180,33 +250,12 @@ discard_list topic_discards(const admin_client& admin, const std::string& topic)
 discard_list record_discards(const admin_client& admin, const admin_client::topic_info& topic,
                              const admin_client::partition_offsets& before) {
   auto client = counting_client(admin);
-  auto starts = client.list_offsets(topic, admin_client::earliest);
-  auto ends = starts ? client.list_offsets(topic, admin_client::latest) : starts;
-  if (!ends)
-    return uncounted(topic.name, ends.error());
-  auto count_from = [&](partition_id partition, offset from) -> std::int64_t {
-    auto cut = before.find(partition);
-    if (cut == before.end() || cut->second > (*ends)[partition]) // the broker refuses an offset beyond the end
-      return 0;
-    auto until = cut->second == no_offset ? (*ends)[partition] : cut->second;
-    return std::max<std::int64_t>(until - std::max(from, (*starts)[partition]), 0);
-  };
-  std::int64_t records = 0;
-  std::int64_t partitions = 0;
-  for (const auto& [partition, start] : *starts) {
-    records += count_from(partition, start);
-    partitions += count_from(partition, start) > 0;
-  }
-  if (records == 0)
+  const auto lost = tally_records(client, topic, before);
+  if (!lost)
+    return uncounted(topic.name, lost.error());
+  if (lost->records == 0)
     return {};
-  auto text = "Topic '" + topic.name + "' loses " + counted(records, "record") + " in "
-              + counted(partitions, "partition") + '.';
-  std::int64_t pending = 0;
-  for (const auto& one : uploading_partitions(client, topic.name))
-    pending += count_from(partition_id{one.partition_index}, offset{one.state.end_offset});
-  if (pending > 0)
-    text += " Not yet uploaded to the object store, and so in no backup: " + counted(pending, "record") + '.';
-  return {text};
+  return {"Topic '" + topic.name + "' loses " + lost->amount() + '.' + lost->backup_note()};
 }
 
 } // namespace troupe::operations

@@ -20,18 +20,39 @@ std::string command_line_of(pid_t process) {
   return text.str();
 }
 
+/// Empty without a terminal.
+std::string typed_response(const streams& to, const std::string& prompt) {
+  std::string typed;
+  if (::isatty(STDIN_FILENO) == 1) {
+    to.err << prompt << std::flush;
+    std::getline(std::cin, typed);
+  }
+  return typed;
+}
+
 } // namespace
 
-bool ask_for_yes(const streams& to, const std::string& prompt) {
-  if (::isatty(STDIN_FILENO) != 1)
-    return false;
-  to.err << prompt << std::flush;
-  std::string typed;
-  return std::getline(std::cin, typed) && typed == "yes";
-}
+bool ask_for_yes(const streams& to, const std::string& prompt) { return typed_response(to, prompt) == "yes"; }
 
 bool ask_for_yes(const streams& to, admin_client& admin, const std::string& prompt) {
   return ::isatty(STDIN_FILENO) == 1 && ask_for_yes(to, "This changes " + cluster_label(admin) + ".\n" + prompt);
+}
+
+bool confirm_plan(const streams& to, admin_client* cluster, plan_lines shown,
+                  const std::function<plan_lines()>& describe, const std::string& prompt) {
+  if (!(cluster != nullptr ? ask_for_yes(to, *cluster, prompt) : ask_for_yes(to, prompt)))
+    return false;
+  for (auto current = describe(); current != shown; current = describe()) {
+    to.err << "The plan has changed since it was shown." << (current.empty() ? " It has no warning now.\n" : " Now:\n");
+    for (const auto& line : current)
+      to.err << "warning: " << printable(line) << '\n';
+    // Without `force`, a topic that is being written to could never be deleted.
+    const auto typed = typed_response(to, "Type yes to continue, or force to continue even if it changes again: ");
+    if (typed != "yes")
+      return typed == "force";
+    shown = std::move(current);
+  }
+  return true;
 }
 
 std::string cluster_label(admin_client& admin) {

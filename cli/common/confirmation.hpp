@@ -13,6 +13,14 @@ bool ask_for_yes(const streams& to, const std::string& prompt);
 /// Names the cluster first.
 bool ask_for_yes(const streams& to, admin_client& admin, const std::string& prompt);
 
+/// What a change would do, in lines for the user.
+using plan_lines = std::vector<std::string>;
+
+/// For a plan that depends on the cluster's state. The caller has printed `shown`. After a yes, it calls `describe`,
+/// and if the plan has changed, prints it and asks again. `cluster` may be null. False without a terminal.
+bool confirm_plan(const streams& to, admin_client* cluster, plan_lines shown,
+                  const std::function<plan_lines()>& describe, const std::string& prompt);
+
 /// "cluster ID at HOST:PORT"
 std::string cluster_label(admin_client& admin);
 

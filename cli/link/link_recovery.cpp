@@ -5,6 +5,7 @@
 #include "cli/link/link_export.hpp"
 #include "cli/link/link_report.hpp"
 #include "cli/link/link_watch.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 namespace troupe::command {
@@ -91,9 +92,22 @@ std::pair<std::string, std::string> link_change_words(const link_arguments& argu
   }
 }
 
-/// Shows the losses, asks, and saves the records.
+using link_planner = std::function<result<operations::link_change>()>;
+
+plan_lines link_plan_lines(const operations::link_change& change) {
+  const auto text = loss_plan_text(change.losses) + group_changes_text(change.groups);
+  plan_lines lines;
+  for (const auto line : strings::split(text, '\n'))
+    if (!line.empty())
+      lines.emplace_back(line);
+  lines.push_back("This " + change.effect + '.');
+  return lines;
+}
+
+/// Shows the losses, asks, and saves the records. With `plan_again`, the change becomes the last one that was shown.
 result<std::vector<exported_file>> accept_link_change(const link_arguments& arguments, const streams& to,
-                                                      admin_client& admin, const operations::link_change& change) {
+                                                      admin_client& admin, operations::link_change& change,
+                                                      const link_planner& plan_again) {
   auto& text = arguments.is_json ? to.err : to.out;
   text << loss_plan_text(change.losses) << group_changes_text(change.groups) << change.remark
        << (change.remark.empty() ? "" : "\n");
@@ -101,8 +115,16 @@ result<std::vector<exported_file>> accept_link_change(const link_arguments& argu
       && std::ranges::any_of(change.losses.losses, &mirror::loss::is_discarded))
     text << "To save the discarded records first, add --export DIR.\n";
   text.flush();
+  auto describe = [&] {
+    if (auto current = plan_again ? plan_again() : change)
+      change = std::move(*current);
+    else
+      change.verdict = tl::unexpected{current.error()};
+    return link_plan_lines(change);
+  };
   if (change.verdict && !arguments.only_shows && !arguments.is_confirmed
-      && !ask_for_yes(to, admin, "This " + change.effect + ". Type yes to continue: "))
+      && !confirm_plan(to, &admin, link_plan_lines(change), describe,
+                       "This " + change.effect + ". Type yes to continue: "))
     return fail(errc::invalid_request,
                 "nothing was changed: this " + change.effect + "; confirm it on a terminal or with --yes");
   if (!change.verdict || arguments.export_directory.empty())
@@ -114,12 +136,13 @@ result<std::vector<exported_file>> accept_link_change(const link_arguments& argu
   return files;
 }
 
+/// A repair and a failback need no `plan_again`, because apply_link_change() compares their losses itself.
 int run_link_change(const link_arguments& arguments, const streams& to, admin_client& admin,
-                    const result<operations::link_change>& change) {
+                    result<operations::link_change> change, const link_planner& plan_again = {}) {
   if (!change)
     return report(to, change.error());
   const std::vector<exported_file> none;
-  auto files = change->effect.empty() ? none : accept_link_change(arguments, to, admin, *change);
+  auto files = change->effect.empty() ? none : accept_link_change(arguments, to, admin, *change, plan_again);
   auto done = files.and_then([&](const auto&) {
     return arguments.only_shows ? change->verdict
                                 : operations::apply_link_change(admin, *change, link_watch{admin, arguments, to.err});
@@ -135,7 +158,8 @@ int run_link_change(const link_arguments& arguments, const streams& to, admin_cl
 
 int fail_over_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
   auto plan = [&](const auto& status) { return operations::plan_link_failover(admin, arguments.link(), status); };
-  return run_link_change(arguments, to, admin, operations::read_link(admin, arguments.link()).map(plan));
+  auto read_and_plan = [&] { return operations::read_link(admin, arguments.link()).map(plan); };
+  return run_link_change(arguments, to, admin, read_and_plan(), read_and_plan);
 }
 
 int repair_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
@@ -151,10 +175,11 @@ int fail_back_link(const link_arguments& arguments, const streams& to, admin_cli
 }
 
 int delete_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  auto change = operations::plan_link_deletion(admin, arguments.link(), arguments.deletes_mirrors);
+  auto plan = [&] { return operations::plan_link_deletion(admin, arguments.link(), arguments.deletes_mirrors); };
+  auto change = plan();
   if (change && !change->remark.empty())
     report(to, "warning: " + std::exchange(change->remark, {}));
-  return run_link_change(arguments, to, admin, change);
+  return run_link_change(arguments, to, admin, change, plan);
 }
 
 } // namespace troupe::command

@@ -21,18 +21,23 @@ bool discard_prompt::allows(const streams& to, const std::function<operations::d
   auto warnings = is_json ? operations::discard_list{} : find();
   print_discards(to, warnings);
   if (warnings.empty() || is_confirmed || is_dry_run || !is_typed_on_terminal()
-      || (cluster != nullptr ? ask_for_yes(to, *cluster, discard_question) : ask_for_yes(to, discard_question)))
+      || confirm_plan(to, cluster, warnings, find, discard_question))
     return true;
   report(to, "not confirmed, so this change was not made; --yes skips the question");
   return false;
 }
 
 bool discard_prompt::allows_alteration(const streams& to, const operations::discard_list& warnings,
-                                       admin_client& cluster) const {
+                                       admin_client& cluster,
+                                       const std::function<operations::discard_list()>& recheck) const {
   const auto needs_answer = !warnings.empty() && !is_confirmed && !is_dry_run;
   if (!is_json || needs_answer)
     print_discards(to, warnings);
-  if (!needs_answer || (!is_json && is_typed_on_terminal() && ask_for_yes(to, cluster, discard_question)))
+  auto is_accepted = [&] {
+    return recheck ? confirm_plan(to, &cluster, recheck(), recheck, discard_question)
+                   : ask_for_yes(to, cluster, discard_question);
+  };
+  if (!needs_answer || (!is_json && is_typed_on_terminal() && is_accepted()))
     return true;
   report(to, "this change discards data, so it was not made; confirm it on a terminal or with --yes");
   return false;

@@ -14,11 +14,14 @@ struct discard_prompt {
 
   /// Prints the warnings to standard error. False, after an error message, if the user declines. It asks only in the
   /// foreground of a terminal with no stream redirected, because released scripts run these commands without --yes.
+  /// After a yes it calls `find` again, as confirm_plan() does.
   bool allows(const streams& to, const std::function<operations::discard_list()>& find,
               admin_client* cluster = nullptr) const;
   /// For a change of settings, whose name does not say that it discards anything. As in `troupe apply`, it needs
-  /// confirmation in a script and with JSON too.
-  bool allows_alteration(const streams& to, const operations::discard_list& warnings, admin_client& cluster) const;
+  /// confirmation in a script and with JSON too. A limit discards what it says whenever it is confirmed, so `recheck`
+  /// returns only the warnings that depend on the cluster's state.
+  bool allows_alteration(const streams& to, const operations::discard_list& warnings, admin_client& cluster,
+                         const std::function<operations::discard_list()>& recheck = {}) const;
   /// The members that a dry run adds to its JSON.
   json preview(admin_client& client, const std::function<operations::discard_list()>& find) const;
 };

@@ -32,14 +32,17 @@ int alter_topics(const topic_arguments& arguments, const streams& to, admin_clie
     return report(to, reached.error());
   int code = exit_done;
   for (const auto& name : std::set<std::string>(arguments.names.begin(), arguments.names.end())) {
+    auto growth_discards = [&] {
+      return arguments.partitions > 0 ? operations::partition_discards(client, name, arguments.partitions)
+                                      : operations::discard_list{};
+    };
     auto discards = [&] {
       auto all = operations::valid_config_discards(client, {.name = name}, *changes);
-      if (arguments.partitions > 0)
-        std::ranges::move(operations::partition_discards(client, name, arguments.partitions), std::back_inserter(all));
+      std::ranges::move(growth_discards(), std::back_inserter(all));
       return all;
     };
     auto preview = [&](const std::string&) { return arguments.prompt().preview(client, discards); };
-    if (!arguments.prompt().allows_alteration(to, discards(), client))
+    if (!arguments.prompt().allows_alteration(to, discards(), client, growth_discards))
       return exit_failed;
     auto altered = alter_topic(arguments, client, name, *changes);
     code = std::max(code, report_changes(arguments, to, altered,

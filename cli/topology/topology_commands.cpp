@@ -1,4 +1,5 @@
 // troupe plan, apply and topology draw
+#include "actors/operations/discards.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/cluster/drain.hpp"
 #include "cli/commands.hpp"
@@ -314,9 +315,22 @@ private:
     to_.out.flush();
   }
 
+  /// The steps are fixed, but a topic that they delete may get more records.
+  plan_lines deleted_records() const {
+    plan_lines lines;
+    std::size_t topics = 0;
+    for (const auto& one : steps_)
+      if (one.change.kind == "topic" && one.change.action == topology::change_action::remove
+          && ++topics <= operations::counted_topics_max)
+        std::ranges::move(operations::topic_discards(admin_, one.change.name), std::back_inserter(lines));
+    return lines;
+  }
+
   bool confirm() const {
     return arguments_.is_confirmed
-           || ask_for_yes(to_, admin_, "The marked changes discard data. Type yes to apply them: ");
+           || confirm_plan(
+               to_, &admin_, deleted_records(), [this] { return deleted_records(); },
+               "The marked changes discard data. Type yes to apply them: ");
   }
 
   const topology_arguments& arguments_;

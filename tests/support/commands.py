@@ -59,8 +59,8 @@ def troupe(*args, **options):
     return run(BINARY, *args, **options)
 
 
-def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher=""):
-    """(the exit code, the screen)"""
+def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher="", meanwhile=None):
+    """(the exit code, the screen). `meanwhile` is called when the first question is on the screen."""
     end = args.index("--exec") if "--exec" in args else len(args)
     line = shlex.join([BINARY, *args[:end], "--server", broker.address, *args[end:]])
     pid, terminal = pty.fork()
@@ -69,6 +69,10 @@ def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher="")
         os.execvp("sh", ["sh", "-c", f"{line}; exit $?" if in_script else f"exec {launcher} {line} {redirect}"])
     screen = b""
     with open(terminal, "r+b", buffering=0) as device:
+        if meanwhile:
+            while b"Type yes" not in screen:
+                screen += device.read(4096)
+            meanwhile()
         device.write(f"{typed}\n".encode())
         try:
             while chunk := device.read(4096):

@@ -30,7 +30,7 @@ def a_terminal_is_asked(broker):
         (["group", "reset-offsets", "g", "--to", "3"], "skips 3 records"),
         (["group", "delete-offsets", "g", "-t", topic], "offsets in 1 partition"),
         (["group", "delete", "h"], "offsets in 1 partition"),
-        (["topic", "alter", topic, "-o", "retention.ms=1d"], "loses 2 records"),
+        (["topic", "alter", topic, "-o", "retention.ms=1d"], "has 2 records in 1 partition past that age"),
         (["cluster", "config", "alter", "-o", "log.retention.ms=2d"], "older than 2d"),
         (["cluster", "config", "alter", "--reset", "log.retention.ms"], "if the default keeps fewer"),
         (["topic", "delete", topic], "loses"),
@@ -40,6 +40,39 @@ def a_terminal_is_asked(broker):
             check_contains(screen, words, "Type yes", broker.address)
             check_equal(code, wanted, screen)
     check(topic not in broker.run("topic", "list").out, "the topic is still there")
+
+
+@cases.case
+def a_plan_that_changes_during_the_question_is_shown_again(broker):
+    topic = filled(broker, "growing")
+
+    def write():
+        console_api.produce(broker, topic, ["late"])
+
+    code, screen = on_terminal(broker, "yes\nno", "topic", "delete", topic, meanwhile=write)
+    check_contains(screen, "loses 5 records", "The plan has changed", "loses 6 records")
+    check_equal((code, len(broker.values(topic))), (1, 6), "the exit code and the records")
+    code, screen = on_terminal(broker, "yes", "topic", "delete-records", topic, "--before", "end", meanwhile=write)
+    check_equal((code, broker.values(topic)), (0, ["late"]), screen)
+    for second in ("yes", "force"):
+        topic = filled(broker, second)
+        code, screen = on_terminal(broker, f"yes\n{second}", "topic", "delete", topic, meanwhile=write)
+        check_contains(screen, "The plan has changed", "deleted topic")
+        check_equal(code, 0, screen)
+
+
+@cases.case
+def a_shorter_retention_says_when_records_go(broker):
+    broker.run("topic", "create", "aging", "-p", 2, "-o", "retention.ms=-1", "-o", "segment.ms=3h")
+    for partition in (0, 1):
+        console_api.produce(broker, "aging", list("abc"), partition, time_ms=10**12)
+    console_api.produce(broker, "aging", ["new"], 1)
+    check_contains(
+        broker.run("topic", "alter", "aging", "-o", "retention.ms=1d", "--dry-run").err,
+        "loses 3 records in 1 partition at the next retention check",
+        "has 3 records in 1 partition past that age",
+        "up to 3h (segment.ms)",
+    )
 
 
 @cases.case
