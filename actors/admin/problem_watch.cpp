@@ -50,7 +50,8 @@ problem_watch::findings problem_watch::check(const admin_environment& environmen
   if (!status)
     return {operations::list_problems(own, status.error()), own.warnings, began};
   status->admin = std::move(own);
-  return {operations::list_problems(*status), operations::warnings_of(*status), began, status->waiting};
+  return {operations::list_problems(*status), operations::warnings_of(*status), began, status->waiting,
+          status->with_dead_letters};
 }
 
 bool problem_watch::start(const admin_environment& environment, clock::duration pause_min) {
@@ -100,6 +101,13 @@ nlohmann::json problem_watch::to_json(problem_access access) const {
                            ? message
                            : "an actor has a problem; the details need DescribeConfigs on the cluster");
   return out;
+}
+
+std::set<std::string> problem_watch::with_dead_letters() const {
+  const std::lock_guard lock{mutex_};
+  if (!last_ || clock::now() > ended_ + shown_check_age_max)
+    return {};
+  return last_->with_dead_letters;
 }
 
 void problem_watch::collect(const admin_environment& environment, metrics::sink& to) {

@@ -25,6 +25,8 @@ public:
   void refresh(const admin_environment& environment, const std::function<void()>& then);
   /// problem_count, which is null without a recent check; problems, warnings, waiting and checked_at_ms.
   nlohmann::json to_json(problem_access access) const;
+  /// The actors and queues whose dead letters waited for a replay at a recent check.
+  std::set<std::string> with_dead_letters() const;
   /// Reports the last check, and may start one for the next scrape.
   void collect(const admin_environment& environment, metrics::sink& to);
   /// Cancels a running check, and waits for it.
@@ -38,6 +40,7 @@ private:
     std::vector<std::string> warnings{};
     timestamp_ms checked_at{};
     std::vector<std::string> waiting{}; ///< why partitions have no leader
+    std::set<std::string> with_dead_letters{};
   };
 
   /// Returns whether a check is running.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <set>
 #include <troupe/admin.hpp>
 
 namespace troupe::operations {
@@ -78,9 +79,10 @@ struct cluster_status {
   std::vector<std::string> actor_problems{};
   std::vector<std::string> tier_problems{};
   std::vector<std::string> link_problems{};
-  std::vector<std::string> warnings{};    ///< they need an operator, but the cluster is healthy
-  std::vector<std::string> waiting{};     ///< why the first few of `leaderless` have no leader
-  std::vector<program_status> programs{}; ///< empty unless one of them has set a version
+  std::vector<std::string> warnings{};       ///< they need an operator, but the cluster is healthy
+  std::vector<std::string> waiting{};        ///< why the first few of `leaderless` have no leader
+  std::vector<program_status> programs{};    ///< empty unless one of them has set a version
+  std::set<std::string> with_dead_letters{}; ///< the actors and queues whose letters wait for a replay
 };
 
 void count_topics(const std::vector<admin_client::topic_info>& topics, cluster_status& into);

@@ -138,12 +138,40 @@ std::string dead_letter_advice(const metadata::actor_definition& actor) {
   return "once their cause is fixed, run `troupe actor replay " + actor.name + "`";
 }
 
+/// `subject` begins the warning.
+void warn_of_uncounted_letters(const std::string& subject, const std::string& replay, cluster_status& status) {
+  status.warnings.push_back(subject + " may have dead letters behind " + counted(counted_offsets_max, "record")
+                            + " of others in its dead-letter topic; `" + replay + " --dry-run` counts them, and `"
+                            + replay + "` sends them back and clears this");
+}
+
 void check_dead_letters(admin_client& client, cluster_status& status) {
-  for (const auto& [name, actor] : admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{}))
-    if (auto waiting = count_waiting_letters(client, actor);
-        has_report(waiting, "the dead letters of actor " + name, status) && *waiting > 0)
+  for (const auto& [name, actor] : admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{})) {
+    if (actor.is_queue()) // see check_queues()
+      continue;
+    const auto waiting = count_waiting_letters(client, actor, {.letters_max = 1});
+    if (!has_report(waiting, "the dead letters of actor " + name, status))
+      continue;
+    if (waiting->letters > 0) {
+      status.with_dead_letters.insert(name);
       status.warnings.push_back("actor " + name + " has dead letters in topic '" + metadata::letter_topic(actor) + "'; "
                                 + dead_letter_advice(actor));
+    } else if (!waiting->is_complete) {
+      warn_of_uncounted_letters("actor " + name, "troupe actor replay " + name, status);
+    }
+  }
+}
+
+void check_queue_letters(admin_client& client, const std::string& group, std::int64_t failed, cluster_status& status) {
+  const auto name = printable(group);
+  const auto waiting = count_queue_letters(client, group, {.letters_max = 1}).value_or(letter_count{});
+  if (waiting.letters > 0) {
+    status.with_dead_letters.insert(group);
+    status.warnings.push_back("share group " + name + " has dead letters, and " + counted(failed, "failed job")
+                              + " in all; once their cause is fixed, run `troupe group replay " + name + "`");
+  } else if (!waiting.is_complete) {
+    warn_of_uncounted_letters("share group " + name, "troupe group replay " + name, status);
+  }
 }
 
 /// A partition notices deleted jobs only when a worker fetches from it. Until then, the group's start lies below the
@@ -183,10 +211,8 @@ void check_queues(admin_client& client, cluster_status& status) {
       status.warnings.push_back(
           "share group " + name
           + " has no worker, and retention has deleted unfinished jobs of it; start a worker, or delete the group");
-    if (failures->failed > failures->discarded && has_waiting_letters(client, group.name).value_or(false))
-      status.warnings.push_back("share group " + name + " has dead letters, and "
-                                + counted(failures->failed, "failed job")
-                                + " in all; once their cause is fixed, run `troupe group replay " + name + "`");
+    if (failures->failed > failures->discarded)
+      check_queue_letters(client, group.name, failures->failed, status);
   }
 }
 

@@ -44,25 +44,41 @@ void add_reset(CLI::App& group, invocation& chosen) {
   reset->add_flag("--queue", reset.arguments->is_queue, "Create a missing group as a share group");
 }
 
-/// The other groups that would get the selected jobs.
-result<std::set<std::string>> groups_reached_by(const replay_arguments& arguments, admin_client& client) {
+struct queue_replay_plan {
+  admin_client::partition_offsets until; ///< as in replay_report
+  std::set<std::string> other_groups;    ///< that would get the selected jobs
+
+  operations::discard_list warnings() const {
+    operations::discard_list all;
+    for (const auto& other : other_groups)
+      all.push_back("group '" + other + "' reads the same topic, so its Kafka clients get the jobs a second time");
+    return all;
+  }
+};
+
+result<queue_replay_plan> plan_queue_replay(const replay_arguments& arguments, admin_client& client) {
   auto preview = arguments.options;
   preview.only_checks = true;
   return operations::replay_queue_letters(client, arguments.name, preview).and_then([&](const auto& letters) {
-    return operations::other_readers(client, arguments.name, letters.written_topics);
+    return operations::other_readers(client, arguments.name, letters.written_topics).map([&](const auto& others) {
+      return queue_replay_plan{letters.until, others};
+    });
   });
 }
 
-int replay_group_letters(const replay_arguments& arguments, const streams& to, admin_client& client) {
+int replay_group_letters(const replay_arguments& given, const streams& to, admin_client& client) {
+  auto arguments = given;
   const auto& group = arguments.name;
-  const auto others = groups_reached_by(arguments, client);
-  if (!others)
-    return report(to, others.error());
+  auto plan = plan_queue_replay(arguments, client);
+  if (!plan)
+    return report(to, plan.error());
+  if (!plan->other_groups.empty()) // later letters may be of other topics, whose readers were not named
+    arguments.options.until = plan->until;
+  auto is_first = true;
   auto warnings = [&] {
-    operations::discard_list all;
-    for (const auto& other : *others)
-      all.push_back("group '" + other + "' reads the same topic, so its Kafka clients get the jobs a second time");
-    return all;
+    if (!std::exchange(is_first, false))
+      plan = plan_queue_replay(arguments, client).value_or(*plan);
+    return plan->warnings();
   };
   const discard_prompt prompt{arguments.is_confirmed, arguments.options.only_checks, arguments.is_json};
   if (!prompt.allows(to, warnings, &client))
@@ -74,7 +90,7 @@ int replay_group_letters(const replay_arguments& arguments, const streams& to, a
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)
     if (arguments.is_json)
-      to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}, {"other_groups", *others}});
+      to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}, {"other_groups", plan->other_groups}});
     else
       to.out << (arguments.options.only_checks ? "would send " : "sent ") << operations::counted(count, "dead letter")
              << " back to " << topic << '\n';

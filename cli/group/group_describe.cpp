@@ -27,6 +27,9 @@ struct group_row {
   std::optional<std::int64_t> share_lag{}; // set in a share group, where `committed` is the start offset; -1: unknown
   bool is_gone = false;                    // the partition no longer exists
 
+  /// Where a consumer would start there is up to its own settings.
+  bool is_missing_from_lag() const { return !share_lag && committed == no_offset && end > offset{0}; }
+
   bool has_unknown_lag() const { return committed != no_offset && !is_gone && !lag(); }
 
   std::optional<std::int64_t> lag() const {
@@ -56,14 +59,19 @@ result<admin_client::partition_offsets> known_ends(admin_client& client, const s
   });
 }
 
-/// The ends of the topics that the rows name.
-void add_ends(admin_client& client, std::vector<group_row>& rows) {
+using rows_by_partition = std::map<std::pair<std::string, partition_id>, group_row>;
+
+/// The ends of the topics that the rows name. A consumer group also gets a row for their other partitions.
+void add_ends(admin_client& client, rows_by_partition& rows, bool is_share) {
   std::map<std::string, result<admin_client::partition_offsets>> by_topic;
-  for (auto& row : rows) {
-    if (row.topic.empty())
-      continue;
+  for (const auto& [where, row] : rows)
     if (!by_topic.contains(row.topic))
       by_topic.emplace(row.topic, known_ends(client, row.topic));
+  for (const auto& [topic, ends] : by_topic)
+    if (ends && !is_share)
+      for (const auto& [partition, end] : *ends)
+        rows.try_emplace({topic, partition}, group_row{topic, partition});
+  for (auto& [where, row] : rows) {
     const auto& ends = by_topic.at(row.topic);
     row.is_gone = ends ? !ends->contains(row.partition) : ends.error() == errc::not_found;
     if (ends && !row.is_gone)
@@ -80,7 +88,7 @@ result<group_picture> look_at(admin_client& client, const std::string& name) {
   if (!committed || !shared)
     return tl::unexpected{committed ? shared.error() : committed.error()};
   group_picture seen{std::move(*group), {}};
-  std::map<std::pair<std::string, partition_id>, group_row> by_partition;
+  rows_by_partition by_partition;
   for (auto& [topic, offsets] : *committed)
     for (auto& [partition, at] : offsets)
       by_partition[{topic, partition}] = {topic, partition, at};
@@ -100,10 +108,10 @@ result<group_picture> look_at(admin_client& client, const std::string& name) {
         row.readers.push_back(&member);
       }
   }
+  add_ends(client, by_partition, seen.group.is_share());
   for (auto& [where, row] : by_partition)
     seen.rows.push_back(std::move(row));
   seen.rows.insert(seen.rows.end(), idle.begin(), idle.end());
-  add_ends(client, seen.rows);
   if (seen.group.is_share())
     if (const auto failures = count_share_failures(client, name))
       seen.failures = *failures;
@@ -205,9 +213,10 @@ int summarize_groups(const std::vector<admin_client::group_listing>& groups, con
     for (const auto& row : seen->rows)
       lag += row.lag().value_or(0);
     const auto is_unknown = std::ranges::any_of(seen->rows, &group_row::has_unknown_lag);
+    const auto is_partial = std::ranges::any_of(seen->rows, &group_row::is_missing_from_lag);
     table.row({group.name, seen->group.state, std::to_string(seen->group.members.size()),
-               is_unknown ? "unknown" : std::to_string(lag), std::to_string(seen->group.coordinator),
-               seen->group.type});
+               is_unknown ? "unknown" : (is_partial ? "at least " : "") + std::to_string(lag),
+               std::to_string(seen->group.coordinator), seen->group.type});
     if (is_json)
       to.out << to_line({{"group", group.name},
                          {"state", seen->group.state},
@@ -215,6 +224,7 @@ int summarize_groups(const std::vector<admin_client::group_listing>& groups, con
                          {"type", seen->group.type},
                          {"members", seen->group.members.size()},
                          {"lag", is_unknown ? json() : json(lag)},
+                         {"lag_is_partial", is_partial},
                          {"coordinator", seen->group.coordinator}});
   }
   if (!is_json)

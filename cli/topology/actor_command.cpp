@@ -172,9 +172,10 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   auto status = actor_status(admin, *actor, *workers);
   const auto waiting = status["lag"].is_null() ? fail(errc::busy, "its offsets cannot be read")
                                                : operations::count_waiting_letters(admin, *actor);
-  const auto letters = waiting.value_or(0);
+  const auto [letters, is_counted] = waiting.value_or(operations::letter_count{});
   const auto is_unknown = !waiting && actor->may_have_letters() && admin_requests::is_unavailable(waiting.error());
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
+  status["has_more_letters"] = !is_counted;
   auto problems = operations::actor_obstacles(*actor, *workers, operations::describe_full_disks(admin));
   if (auto hold = operations::describe_restore_hold(admin, *actor); !hold.empty())
     problems.push_back(std::move(hold));
@@ -200,8 +201,9 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
     to.out << "\nproblem: " << strings::join(problems, "\nproblem: ") << '\n';
   if (is_unknown && !arguments.is_json)
     to.out << "\nthe number of its dead letters is unknown: " << waiting.error().detail << '\n';
-  if (letters > 0 && !arguments.is_json)
-    to.out << "\ndead letters that wait for `troupe actor replay " << actor->name << "`: at least " << letters << '\n';
+  if ((letters > 0 || !is_counted) && !arguments.is_json)
+    to.out << "\ndead letters that wait for `troupe " << (actor->is_queue() ? "group" : "actor") << " replay "
+           << actor->name << "`: at least " << letters << '\n';
   return exit_done;
 }
 

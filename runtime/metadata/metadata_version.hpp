@@ -46,6 +46,7 @@ enum class metadata_level : std::int16_t {
   url_placeholders = 16,       ///< the URL of an http actor may have placeholders
   rolled_files = 16,           ///< a file_sink has options.directory or options.url
   named_causes = 16,           ///< outputs, stored timers and calls name their cause, and actors have causes
+  single_letters = 16,         ///< a replay's progress may name one dead letter
   latest = 16,
 };
 

@@ -131,7 +131,6 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
     if (!status.waits_for.empty() && status.waits_since_ms <= wall_ms - worker::progress_patience_ms)
       sum.waits_for = status.waits_for;
     sum.expired_calls += status.expired_calls;
-    sum.dead_letters += status.dead_letters;
     sum.rescale_backlog = std::max(sum.rescale_backlog, status.rescale_backlog);
     if (status.failing_calls > 0 && status.failing_since_ms <= wall_ms - worker::progress_patience_ms) {
       sum.failing_calls += status.failing_calls;
@@ -167,8 +166,6 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
   warn(sum.expired_calls, "has given up calls at their deadline", clearing);
   warn(sum.waiting_keys, "has keys that keep waiting for a retry", ": " + sum.last_error);
   warn(sum.rescale_backlog, "has a backlog from before its rescale", ", which newer input waits for");
-  if (actor.is_queue()) // the letters of other actors are counted in their topic, until they are replayed
-    warn(sum.dead_letters, "has given up records of its queue", clearing);
   return warnings;
 }
 

@@ -19,9 +19,12 @@ route_match find_route(const http_request& request) {
     http::router<api_route> all;
     for (const auto& family : {cluster_api(), topic_api(), record_api(), schema_api(), group_api(), transaction_api(),
                                link_api(), topology_api(), actor_call_api(), failure_api(), security_api()})
-      for (const auto& route : family)
+      for (auto route : family) {
+        if (std::ranges::count(route.parameters, "dry_run", &parameter::name) > 0)
+          route.parameters.push_back(parameter::text("digest")); // see confirmation.hpp
         all.add(route.kind == route_kind::query || route.kind == route_kind::write ? "POST" : "GET",
                 std::string{api_path_prefix}.append(route.name), route);
+      }
     return all;
   }();
   return routes.find(request);

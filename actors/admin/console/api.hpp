@@ -50,6 +50,7 @@ struct api_route {
   std::vector<parameter> parameters{};
   std::optional<metadata::quota_type> quota{}; ///< a user who has exceeded it is refused
   bool waits_for_actor = false;                ///< it runs on other threads, so that it cannot block the console
+  bool checks_own_plan = false; ///< its handler calls check_digest(), because planning twice would take too long
 };
 
 using route_list = std::vector<api_route>;

@@ -67,6 +67,17 @@ parsed_argument parse_offsets(const json& given) {
   return offsets;
 }
 
+parsed_argument parse_topic_offsets(const json& given) {
+  topic_offset_map topics;
+  for (const auto& item : given.items()) {
+    const auto offsets = parse_offsets(item.value());
+    if (!offsets || !given.is_object() || item.key().size() > INT16_MAX)
+      return fail(errc::invalid_argument, "an object that maps topics to partitions to offsets");
+    topics[item.key()] = std::get<offset_map>(*offsets);
+  }
+  return topics;
+}
+
 parsed_argument parse_argument(const parameter& wanted, const json& given) {
   switch (wanted.type) {
   case parameter::kind::integer:
@@ -82,6 +93,8 @@ parsed_argument parse_argument(const parameter& wanted, const json& given) {
     return parse_pairs(wanted, given);
   case parameter::kind::offsets:
     return parse_offsets(given);
+  case parameter::kind::topic_offsets:
+    return parse_topic_offsets(given);
   case parameter::kind::text:
     break;
   }

@@ -13,9 +13,11 @@ namespace troupe::admin {
 using text_pairs = std::vector<std::pair<std::string, std::optional<std::string>>>;
 /// From an object such as {"0": 17}.
 using offset_map = std::map<partition_id, offset>;
+/// From an object such as {"orders": {"0": 17}}.
+using topic_offset_map = std::map<std::string, offset_map>;
 
 struct parameter {
-  enum class kind : std::uint8_t { text, integer, flag, pairs, offsets };
+  enum class kind : std::uint8_t { text, integer, flag, pairs, offsets, topic_offsets };
 
   std::string_view name;
   kind type = kind::text;
@@ -36,6 +38,7 @@ struct parameter {
   static parameter flag(std::string_view name) { return {name, kind::flag}; }
   static parameter pairs(std::string_view name) { return {name, kind::pairs}; }
   static parameter offsets(std::string_view name) { return {name, kind::offsets}; }
+  static parameter topic_offsets(std::string_view name) { return {name, kind::topic_offsets}; }
 
   parameter required() && {
     is_required = true;
@@ -45,10 +48,16 @@ struct parameter {
 
 class api_arguments {
 public:
-  using value = std::variant<std::string, std::int64_t, bool, text_pairs, offset_map>;
+  using value = std::variant<std::string, std::int64_t, bool, text_pairs, offset_map, topic_offset_map>;
 
   /// Null counts as absent. Error: invalid_argument, naming the parameter.
   static result<api_arguments> parse(const http_request& request, const std::vector<parameter>& parameters);
+
+  api_arguments with_flag(std::string name) const {
+    auto copy = *this;
+    copy.values_[std::move(name)] = true;
+    return copy;
+  }
 
   bool has(std::string_view name) const { return values_.contains(name); }
   std::string text(std::string_view name) const { return get<std::string>(name); }
@@ -60,6 +69,7 @@ public:
   bool flag(std::string_view name) const { return get<bool>(name); }
   text_pairs pairs(std::string_view name) const { return get<text_pairs>(name); }
   offset_map offsets(std::string_view name) const { return get<offset_map>(name); }
+  topic_offset_map topic_offsets(std::string_view name) const { return get<topic_offset_map>(name); }
   /// The parameter's range must fit T.
   template <class T = std::int32_t>
   T integer(std::string_view name, std::type_identity_t<T> otherwise = 0) const {

@@ -2,6 +2,7 @@
 #include "actors/admin/access_control.hpp"
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/config_changes.hpp"
+#include "actors/admin/console/confirmation.hpp"
 #include "actors/admin/console/error_text.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/problem_watch.hpp"
@@ -95,9 +96,17 @@ result<json> get_problems(api_call& call) {
 
 template <bool IsDrained>
 result<json> post_drain(api_call& call) {
-  return admin_requests::set_drained(call.admin, {call.arguments.integer("id")}, IsDrained,
-                                     call.arguments.flag("dry_run"))
-      .map(acknowledged);
+  const auto id = call.arguments.integer("id");
+  const auto is_dry_run = call.arguments.flag("dry_run");
+  const auto done = admin_requests::set_drained(call.admin, {id}, IsDrained, is_dry_run);
+  if (!done || !is_dry_run)
+    return done.map(acknowledged);
+  std::int64_t replicas = 0;
+  call.image().for_each_topic([&](const metadata::topic& topic) {
+    for (const auto& partition : topic.partitions)
+      replicas += std::ranges::count(partition.replicas, node_id{id});
+  });
+  return json{{"replicas", replicas}};
 }
 
 result<json> get_node(api_call& call) {
@@ -151,7 +160,10 @@ result<json> post_configs(api_call& call) {
   auto altered = call.admin.alter_configs(resource, changes, is_dry_run).and_then(&admin_client::outcome::to_result);
   if (!altered || !is_dry_run)
     return altered.map(acknowledged);
-  return json{{"warnings", operations::config_discards(call.admin, resource, changes)}};
+  // The user confirms the limits. The number of records beyond them rises with the clock.
+  const auto before = call.admin.describe_configs(resource).value_or(std::vector<admin_client::config_entry>{});
+  return json{{"warnings", operations::config_discards(call.admin, resource, changes)},
+              {"plan", {{"digest", digest_of(operations::discard_warnings(changes, before))}}}};
 }
 
 } // namespace

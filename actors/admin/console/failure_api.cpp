@@ -1,11 +1,13 @@
 // The dead letters of actors and queues, and the records that actors are stuck on.
-#include "actors/admin/console/api.hpp"
+#include "actors/admin/console/failure_api.hpp"
+
+#include "actors/admin/console/confirmation.hpp"
 #include "actors/admin/shown_record.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/queue_readers.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_owner.hpp"
+#include "runtime/schema_client/record_filter.hpp"
 
 namespace troupe::admin {
 
@@ -14,6 +16,8 @@ namespace {
 constexpr std::size_t listed_letters_max = 100;
 constexpr std::size_t listed_letter_bytes = 1'024;
 constexpr std::size_t listed_error_bytes = 4'096;
+/// Its confirmation reads the letters twice, within api_call::has_time().
+constexpr std::chrono::milliseconds letter_preview_time{1'500};
 
 result<operations::replay_report> pass_letters(api_call& call, bool is_queue, operations::replay_options options) {
   const auto connection = client_connection(call);
@@ -40,10 +44,7 @@ result<std::string> dead_letter_topic_of(api_call& call, bool is_queue) {
 json letter_json(partition_id partition, const client::received_record& letter, bool can_be_sent) {
   auto out =
       record_json(show_record(partition.value(), letter.offset, letter.timestamp, letter.raw, listed_letter_bytes, 0));
-  out.update({{"can_be_replayed", can_be_sent}, {"error", ""}});
-  for (const auto& [name, value] : letter.headers())
-    if (name == "troupe.error" || name == "__dlq.errors.message")
-      out["error"] = value.value_or("").substr(0, listed_error_bytes);
+  out.update({{"can_be_replayed", can_be_sent}, {"error", letter_error(letter)}});
   return out;
 }
 
@@ -67,33 +68,56 @@ result<json> get_letters(api_call& call) {
   return json{{"topic", *topic}, {"letters", std::move(letters)}, {"has_more", has_more}};
 }
 
+result<operations::replay_options> letter_selection_of(const api_arguments& arguments) {
+  operations::replay_options options{.key = arguments.optional_text("key"), .conditions = arguments.lines("where")};
+  for (const auto& condition : options.conditions)
+    if (auto parsed = schema_client::field_condition::parse(condition); !parsed)
+      return fail(std::move(parsed));
+  if (arguments.has("partition") != arguments.has("offset"))
+    return fail(errc::invalid_argument, "give both 'partition' and 'offset' to select one letter");
+  if (arguments.has("offset"))
+    options.letter = {partition_id{arguments.integer("partition")}, offset{arguments.integer<std::int64_t>("offset")}};
+  if (arguments.has("until"))
+    options.until = arguments.offsets("until");
+  options.count = arguments.integer<std::size_t>("count", options.count);
+  return options;
+}
+
 template <bool Skips>
 result<json> post_letters(api_call& call) {
   const auto& arguments = call.arguments;
+  auto selection = letter_selection_of(arguments);
+  if (!selection)
+    return fail(std::move(selection));
+  auto& options = *selection;
+  options.only_checks = arguments.flag("dry_run");
+  options.skips = Skips;
+  const auto is_preview = options.only_checks && !options.until;
+  const auto began = std::chrono::steady_clock::now();
   auto has_more = false;
-  const operations::replay_options options{.only_checks = arguments.flag("dry_run"),
-                                           .key = arguments.has("key") ? std::optional{arguments.text("key")}
-                                                                       : std::nullopt,
-                                           .is_cancelled = [&] { return has_more = !call.has_time(); },
-                                           .skips = Skips};
+  options.is_cancelled = [&] {
+    has_more = is_preview ? std::chrono::steady_clock::now() > began + letter_preview_time : !call.has_time();
+    return has_more;
+  };
   const auto is_queue = arguments.flag("queue");
   auto report = pass_letters(call, is_queue, options);
   if (!report)
     return fail(std::move(report));
-  std::size_t count = 0;
-  for (const auto& [topic, records] : report->records)
-    count += records;
-  json out{{"count", count},
-           {"passed", report->asks + report->orphans},
-           {"warnings", report->warnings},
-           {"has_more", has_more}};
-  if (Skips || !is_queue || !options.only_checks)
-    return out;
-  return operations::other_readers(call.admin, arguments.text("name"), report->written_topics)
-      .map([&](const auto& groups) {
-        out["other_groups"] = groups;
-        return out;
-      });
+  json out{{"count", report->sendable()}, {"passed", report->asks + report->orphans}, {"warnings", report->warnings}};
+  if (options.only_checks)
+    out["plan"] = {{"until", offsets_json(report->until)}};
+  if (options.only_checks && is_queue && !Skips) {
+    const auto others = operations::other_readers(call.admin, arguments.text("name"), report->written_topics);
+    if (!others)
+      return tl::unexpected{others.error()};
+    out["other_groups"] = *others;
+  }
+  if (options.only_checks) {
+    const auto digest = digest_of(out); // without has_more, which concerns other letters
+    out["plan"]["digest"] = digest;
+  }
+  out["has_more"] = has_more;
+  return out;
 }
 
 result<json> post_skip(api_call& call) {
@@ -112,11 +136,36 @@ result<json> post_skip(api_call& call) {
 
 } // namespace
 
+std::string letter_error(const client::received_record& letter) {
+  std::string_view last; // a letter about another letter begins with the headers of that one
+  for (const auto& [name, value] : letter.headers())
+    if (name == "troupe.error" || name == "__dlq.errors.message" || name == "__dlq.errors.cause")
+      last = value.value_or("");
+  return std::string{last.substr(0, listed_error_bytes)};
+}
+
+json waiting_letters_json(api_call& call, const letter_counter& count) {
+  constexpr std::int64_t count_timeout_ms = 2'000;
+  const auto connection = client_connection(call);
+  admin_client admin{connection.access(), {.timeout_ms = count_timeout_ms}};
+  const auto found = count(admin);
+  return {{"letters_to_replay", found ? json(found->letters) : json()},
+          {"has_more_letters", found && !found->is_complete}};
+}
+
 route_list failure_api() {
   const auto name = parameter::text("name").required();
   const auto queue = parameter::flag("queue");
   const auto dry_run = parameter::flag("dry_run");
-  const std::vector selection{name, queue, parameter::text("key"), dry_run};
+  const std::vector selection{name,
+                              queue,
+                              parameter::text("key"),
+                              parameter::text("where"),
+                              parameter::integer("count", 1),
+                              parameter::integer("partition"),
+                              parameter::integer("offset", 0, INT64_MAX - 1),
+                              parameter::offsets("until"),
+                              dry_run};
   return {
       {"letters", route_kind::read, get_letters, {name, queue}, metadata::quota_type::consumer_byte_rate},
       {"letters/replay", route_kind::write, post_letters<false>, selection, metadata::quota_type::producer_byte_rate},

@@ -1,5 +1,7 @@
 // Consumer groups and share groups.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/confirmation.hpp"
+#include "actors/admin/console/failure_api.hpp"
 #include "actors/admin_client/share_failures.hpp"
 #include "actors/admin_client/start_point.hpp"
 #include "actors/operations/group_offsets.hpp"
@@ -13,6 +15,7 @@ constexpr std::size_t group_rows_max = 200;
 struct group_position {
   std::optional<std::int64_t> next; ///< the committed offset, or a share group's start offset
   std::optional<std::int64_t> lag;
+  bool has_uncounted = false; ///< it has records, but no offset: where a consumer starts is up to its own settings
 };
 
 using group_positions = std::map<std::string, std::map<partition_id, group_position>>;
@@ -45,20 +48,34 @@ class lag_sum {
 public:
   void add(const group_position& position) {
     is_incomplete_ |= position.next && !position.lag;
+    is_partial_ |= position.has_uncounted;
     if (position.lag)
       total_ = total_.value_or(0) + *position.lag;
   }
   json to_json() const { return is_incomplete_ ? json() : or_null(total_); }
+  bool is_partial() const { return is_partial_; }
 
 private:
   std::optional<std::int64_t> total_;
+  bool is_partial_ = false;
   bool is_incomplete_ = false;
 };
 
 struct group_snapshot {
   admin_client::group_info info;
-  group_positions positions; ///< also of assigned partitions without an offset
+  group_positions positions; ///< also of partitions without an offset
 };
+
+void add_other_partitions(api_call& call, group_positions& positions) {
+  for (auto& [name, partitions] : positions) {
+    const auto* topic = call.image().find_topic(name);
+    for (std::int32_t number = 0; topic && number < std::ssize(topic->partitions); ++number) {
+      auto& position = partitions[partition_id{number}];
+      const auto* log = call.stats().find(name, number);
+      position.has_uncounted = !position.next && log && log->end > log->start;
+    }
+  }
+}
 
 result<group_snapshot> snapshot_of(api_call& call, const std::string& name) {
   auto info = call.admin.describe_group(name);
@@ -72,6 +89,8 @@ result<group_snapshot> snapshot_of(api_call& call, const std::string& name) {
       if (call.image().find_topic(topic))
         for (auto partition : partitions)
           (*positions)[topic].try_emplace(partition);
+  if (!info->is_share())
+    add_other_partitions(call, *positions);
   return group_snapshot{std::move(*info), std::move(*positions)};
 }
 
@@ -86,18 +105,36 @@ json group_summary(const admin_client::group_listing& group, const group_positio
     }
     topics.push_back({{"name", topic}, {"lag", of_topic.to_json()}});
   }
-  return {{"name", group.name},     {"type", group.type},
-          {"state", group.state},   {"member_count", std::move(member_count)},
-          {"lag", total.to_json()}, {"topics", std::move(topics)}};
+  return {{"name", group.name},
+          {"type", group.type},
+          {"state", group.state},
+          {"member_count", std::move(member_count)},
+          {"lag", total.to_json()},
+          {"topics", std::move(topics)},
+          {"lag_is_partial", total.is_partial()}};
 }
 
-void add_failures(api_call& call, const admin_client::group_listing& group, json& summary) {
-  if (group.is_share())
-    if (const auto failures = count_share_failures(call.admin, group.name))
-      summary.update({{"failed", failures->failed},
-                      {"discarded", failures->discarded},
-                      {"waiting", failures->waiting},
-                      {"waiting_since_ms", failures->waiting > 0 ? json(failures->waiting_since_ms) : json{}}});
+/// A list reads only the letters of queues that have counted a failure, although a reset clears those counters.
+enum class letter_reading : std::uint8_t { after_failures, always };
+
+void add_failures(api_call& call, const admin_client::group_listing& group, letter_reading reading, json& summary) {
+  if (!group.is_share())
+    return;
+  const auto failures = count_share_failures(call.admin, group.name);
+  if (!failures)
+    return;
+  summary.update({{"failed", failures->failed},
+                  {"discarded", failures->discarded},
+                  {"waiting", failures->waiting},
+                  {"waiting_since_ms", failures->waiting > 0 ? json(failures->waiting_since_ms) : json{}},
+                  {"letters_to_replay", 0}});
+  const auto has_kept_jobs = failures->failed > failures->discarded;
+  if (!has_kept_jobs && reading == letter_reading::after_failures)
+    return;
+  const auto letters = waiting_letters_json(
+      call, [&](admin_client& admin) { return operations::count_queue_letters(admin, group.name); });
+  if (has_kept_jobs || !letters.at("letters_to_replay").is_null()) // it may have no dead-letter topic
+    summary.update(letters);
 }
 
 result<json> get_group(api_call& call) {
@@ -105,7 +142,7 @@ result<json> get_group(api_call& call) {
   if (!group)
     return fail(std::move(group));
   auto out = group_summary(group->info, group->positions, group->info.members.size());
-  add_failures(call, group->info, out);
+  add_failures(call, group->info, letter_reading::always, out);
   out.update({{"assignor", group->info.assignor},
               {"coordinator", group->info.coordinator},
               {"members", json::array()},
@@ -128,8 +165,12 @@ result<json> get_group(api_call& call) {
   return out;
 }
 
-result<admin_requests::start_point> reset_target(const api_arguments& arguments) {
+result<decltype(operations::offset_reset::target)> reset_target(const api_arguments& arguments) {
   using enum admin_requests::start_point::kind;
+  if (arguments.has("to") == arguments.has("offsets"))
+    return fail(errc::invalid_argument, "give exactly one of 'to' and 'offsets'");
+  if (arguments.has("offsets"))
+    return arguments.topic_offsets("offsets");
   auto to = arguments.text("to");
   auto takes_value = to == "offset" || to == "time";
   if (takes_value != arguments.has("value"))
@@ -162,9 +203,13 @@ result<json> post_reset(api_call& call) {
                       {"partition", partition.value()},
                       {"before", or_null(unless_negative(plan->before[topic][partition].value()))},
                       {"offset", next.value()}});
-  return plan->apply(call.admin, arguments.flag("dry_run")).map([&] {
-    return json{{"offsets", std::move(rows)}, {"warnings", plan->discards()}};
-  });
+  json out{{"offsets", std::move(rows)}, {"warnings", plan->discards()}};
+  if (arguments.flag("dry_run")) {
+    out["plan"] = {{"offsets", json::object()}, {"to", nullptr}, {"value", nullptr}};
+    for (const auto& [topic, offsets] : plan->after)
+      out["plan"]["offsets"][topic] = offsets_json(offsets);
+  }
+  return plan->apply(call.admin, arguments.flag("dry_run")).map([&] { return std::move(out); });
 }
 
 result<json> post_group_deletion(api_call& call) {
@@ -199,7 +244,7 @@ result<json> group_summaries(api_call& call) {
     if (!group)
       rows.back()["error"] = group.error().detail;
     else
-      add_failures(call, listed, rows.back());
+      add_failures(call, listed, letter_reading::after_failures, rows.back());
   }
   return json{{"groups", std::move(rows)}, {"omitted", omitted}};
 }
@@ -215,7 +260,7 @@ route_list group_api() {
            route_kind::write,
            post_reset,
            {name, parameter::text("topic"), parameter::integer("partition"),
-            parameter::choice("to", {"earliest", "latest", "offset", "time"}).required(),
+            parameter::choice("to", {"earliest", "latest", "offset", "time"}), parameter::topic_offsets("offsets"),
             parameter::integer("value", 0, INT64_MAX), parameter::flag("dry_run")}},
           {"groups/delete", route_kind::write, post_group_deletion, {name, parameter::flag("dry_run")}}};
 }

@@ -1,5 +1,6 @@
 // Cluster links.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/confirmation.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/operations/link/link_change.hpp"
 #include "config/cluster/link_entry.hpp"
@@ -98,12 +99,17 @@ result<json> post_promotion(api_call& call) {
   auto is_dry_run = call.arguments.flag("dry_run");
   if (!plan->obstacles.empty() && !is_dry_run)
     return fail(errc::invalid_request, "nothing was promoted: " + plan->obstacles.front().text());
+  const auto digest = digest_of(plan->topics);
+  if (auto unchanged = check_digest(call, digest); !unchanged)
+    return fail(std::move(unchanged));
   auto sent = plan->obstacles.empty() ? operations::request_closing(call.admin, *link, metadata::link_action::promote,
                                                                     plan->topics, is_dry_run)
                                       : result<void>{};
   return sent.map([&] {
-    return json{
-        {"topics", plan->topics}, {"problems", json(mirror::problems_json(plan->obstacles))}, {"notes", plan->notes}};
+    return json{{"topics", plan->topics},
+                {"problems", json(mirror::problems_json(plan->obstacles))},
+                {"notes", plan->notes},
+                {"plan", {{"digest", digest}}}};
   });
 }
 
@@ -140,7 +146,11 @@ route_list link_api() {
             parameter::text("exclude_topics"), parameter::text("groups"), parameter::text("exclude_groups"),
             parameter::text("acls"), parameter::text("rate_limit"),
             parameter::integer("replication_factor", 1, INT16_MAX), parameter::flag("keep_deleted"), dry_run}},
-          {"links/promote", route_kind::write, post_promotion, {name, topics, dry_run}},
+          {.name = "links/promote",
+           .kind = route_kind::write,
+           .handle = post_promotion,
+           .parameters = {name, topics, dry_run},
+           .checks_own_plan = true},
           {"links/failover", route_kind::write, post_failover, {name, topics, dry_run}},
           {"links/pause", route_kind::write, post_link_pause<true>, {name, dry_run}},
           {"links/resume", route_kind::write, post_link_pause<false>, {name, dry_run}}};

@@ -1,6 +1,7 @@
 #include "actors/admin/console/service.hpp"
 
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/confirmation.hpp"
 #include "actors/admin/console/error_text.hpp"
 #include "actors/admin/console/fetch_cache.hpp"
 #include "actors/admin/console/user_connection.hpp"
@@ -92,12 +93,12 @@ http_response console_service::serve(const console_request& request) {
     return *stats;
   };
   api_call call{request, *arguments, admin, get_stats, fetched_.get()};
-  auto body = request.route->handle(call);
-  if (body && arguments->flag("dry_run"))
-    (*body)["dry_run"] = true;
+  auto body = handle_confirmed(call);
   if (body)
     return json_response(*body);
   const auto& problem = body.error();
+  if (is_changed_plan(problem))
+    return refusal(412, problem.detail);
   return naming_full_disks(refusal(http_status_of(problem.code), with_codes_in_words(operations::sentence_of(problem))),
                            full_disks_in(*request.view->image));
 }

@@ -1,6 +1,7 @@
 // Topics and their partitions.
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/config_changes.hpp"
+#include "actors/admin/console/confirmation.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/console/tier_stats.hpp"
 #include "actors/admin/v1_cluster.hpp"
@@ -149,11 +150,11 @@ result<json> post_topic_deletion(api_call& call) {
     return fail(std::move(name));
   if (!call.arguments.flag("dry_run"))
     return call.admin.delete_topic(*name).map(acknowledged);
-  return call.admin.describe_topic(*name)
-      .and_then([&](const auto&) { return operations::expected_topic_deletions(call.admin, {*name}); })
+  const auto topic = call.admin.describe_topic(*name);
+  return topic.and_then([&](const auto&) { return operations::expected_topic_deletions(call.admin, {*name}); })
       .and_then(only_outcome)
       .map([&] {
-        return json{{"warnings", operations::topic_discards(call.admin, *name)}};
+        return json{{"topic_id", topic->id.to_string()}, {"warnings", operations::topic_discards(call.admin, *name)}};
       });
 }
 
@@ -181,17 +182,17 @@ result<offset_map> offsets_to_keep(api_call& call, const admin_client::topic_inf
   return wanted;
 }
 
-/// A dry run returns `offsets`. A request with those deletes no record that was written after it.
 result<json> post_record_deletion(api_call& call) {
   auto topic = changeable_topic(call).and_then([&](const std::string& name) { return chosen_partitions(call, name); });
   auto before = topic.and_then([&](const auto& found) { return offsets_to_keep(call, found); });
   if (!before)
     return fail(std::move(before));
-  json out{{"offsets", json::object()}};
-  for (auto [partition, at] : *before)
-    out["offsets"][std::to_string(partition.value())] = at.value();
-  if (call.arguments.flag("dry_run"))
+  json out{{"offsets", offsets_json(*before)}};
+  if (call.arguments.flag("dry_run")) {
+    out["topic_id"] = topic->id.to_string();
     out["warnings"] = operations::record_discards(call.admin, *topic, *before);
+    out["plan"] = {{"offsets", offsets_json(*before)}, {"offset", nullptr}, {"time_ms", nullptr}, {"all", nullptr}};
+  }
   auto deleted = operations::delete_records_before(call.admin, *topic, *before, call.arguments.flag("dry_run"));
   if (!deleted)
     return fail(std::move(deleted));

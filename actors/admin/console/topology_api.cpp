@@ -1,8 +1,9 @@
 // Placed actors, and the graph of actors, groups and topics.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/failure_api.hpp"
 #include "actors/admin/full_disks.hpp"
+#include "actors/admin/problem_watch.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -56,6 +57,7 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
               {"dead_letter_topic", actor.dead_letter_topic},
               {"paused", actor.paused},
               {"is_queue", actor.is_queue()},
+              {"is_stateless", traits.is_stateless},
               {"windows_show_results", traits.windows_show_results},
               {"endpoint", topology::actor_endpoint(actor, traits)},
               {"problems", problems},
@@ -63,16 +65,28 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
   return out;
 }
 
-/// The counters of the instances begin at each start, so this reads the dead-letter topic. Null if that is not
-/// possible.
-json letters_to_replay(api_call& call, const metadata::actor_definition& actor) {
-  constexpr std::int64_t count_timeout_ms = 2'000;
-  if (actor.is_queue() || !actor.may_have_letters())
-    return {};
-  const auto connection = client_connection(call);
-  admin_client admin{connection.access(), {.timeout_ms = count_timeout_ms}};
-  const auto count = operations::count_waiting_letters(admin, actor);
-  return count ? json(*count) : json();
+void warn_of_waiting_letters(json& actor) {
+  actor["warnings"].push_back("actor " + actor.at("name").get<std::string>()
+                              + " has dead letters that wait for a replay");
+}
+
+/// The counters and errors of the instances begin at each start, so this reads the dead-letter topic.
+void add_waiting_letters(api_call& call, const metadata::actor_definition& actor, json& out) {
+  constexpr std::size_t shown_errors_max = 5;
+  out["letters_to_replay"] = nullptr;
+  if (out["lag"].is_null() || (!actor.is_queue() && !actor.may_have_letters()))
+    return;
+  std::set<std::string> errors;
+  auto note_error = [&](partition_id, const client::received_record& letter, bool) {
+    if (errors.size() < shown_errors_max)
+      errors.insert(letter_error(letter));
+  };
+  out.update(waiting_letters_json(call, [&](admin_client& admin) {
+    return operations::count_waiting_letters(admin, actor, {.on_letter = note_error});
+  }));
+  out["letter_errors"] = errors;
+  if (!errors.empty())
+    warn_of_waiting_letters(out);
 }
 
 result<json> get_actor(api_call& call) {
@@ -80,18 +94,15 @@ result<json> get_actor(api_call& call) {
     return admin_requests::list_workers(call.admin).map(worker::with_record_text).map([&](const auto& workers) {
       auto out =
           actor_json(call, actor, workers, operations::actor_obstacles(actor, workers, full_disks_in(call.image())));
-      out["letters_to_replay"] = out["lag"].is_null() ? json() : letters_to_replay(call, actor);
+      add_waiting_letters(call, actor, out);
       return out;
     });
   });
 }
 
 result<json> get_topology(api_call& call) {
-  json out{{"actors", json::array()},
-           {"groups", json::array()},
-           {"topics", json::array()},
-           {"errors", json::array()},
-           {"omitted", 0}};
+  json out{{"actors", json::array()},        {"groups", json::array()}, {"topics", json::array()},
+           {"hidden_topics", json::array()}, {"errors", json::array()}, {"omitted", 0}};
   std::set<std::string> topics;
   auto actors = admin_requests::list_actors(call.admin);
   auto workers = actors.and_then([&](const auto&) { return admin_requests::list_workers(call.admin); })
@@ -101,11 +112,17 @@ result<json> get_topology(api_call& call) {
     for (const auto& host : *workers)
       out["node_names"][std::to_string(host.node)] = host.name;
   const auto problems = workers ? operations::actor_problems(*workers, *actors) : std::vector<std::string>{};
+  // Counting the letters of every actor would be too slow for a poll.
+  const auto& environment = call.request.environment;
+  environment.problems->refresh(environment, [] {});
+  const auto with_letters = environment.problems->with_dead_letters();
   if (!workers)
     out["errors"].push_back("cannot list the actors: " + workers.error().detail);
   else
     for (const auto& [name, actor] : *actors) {
       out["actors"].push_back(actor_json(call, actor, *workers, problems));
+      if (with_letters.contains(name))
+        warn_of_waiting_letters(out["actors"].back());
       topics.insert(actor.inputs.begin(), actor.inputs.end());
       topics.insert(actor.outputs.begin(), actor.outputs.end());
       topics.insert(actor.tables.begin(), actor.tables.end());
@@ -119,7 +136,9 @@ result<json> get_topology(api_call& call) {
     for (const auto& topic : group.at("topics"))
       topics.insert(topic.at("name").get<std::string>());
   for (const auto& name : topics)
-    if (const auto* topic = call.image().find_topic(name); topic && call.may_describe(name))
+    if (!name.empty() && !call.may_describe(name)) // whether or not it exists
+      out["hidden_topics"].push_back(name);
+    else if (const auto* topic = call.image().find_topic(name))
       out["topics"].push_back(topic_summary(*topic, call.stats()));
   return out;
 }

@@ -22,7 +22,6 @@ namespace troupe::operations {
 
 namespace {
 
-constexpr std::int64_t counted_letters_max = 1'000;
 constexpr std::string_view letter_origin_prefix = "troupe.origin.";
 
 bool is_of_letter(const message_header& header) {
@@ -261,29 +260,38 @@ result<replay_report> replay_jobs(admin_client& admin, const std::string& group,
   return send_letters(admin, {*topic->value, name, name, queue_replay{admin, group, *inputs}, records_max}, options);
 }
 
+replay_options counting_options(const letter_counting& how) {
+  return {.only_checks = true, .count = how.letters_max, .on_letter = how.on_letter};
+}
+
+letter_count letter_count_of(const replay_report& report) { return {report.total(), report.is_complete}; }
+
 } // namespace
+
+std::size_t replay_report::sendable() const {
+  std::size_t count = 0;
+  for (const auto& [topic, of_topic] : records)
+    count += of_topic;
+  return count;
+}
 
 result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group,
                                            const replay_options& options) {
   return replay_jobs(admin, group, options, INT64_MAX);
 }
 
-result<bool> has_waiting_letters(admin_client& admin, const std::string& group) {
-  return replay_jobs(admin, group, {.only_checks = true, .count = 1}, counted_letters_max)
-      .map([](const replay_report& report) { return !report.records.empty(); });
+result<letter_count> count_queue_letters(admin_client& admin, const std::string& group, const letter_counting& how) {
+  return replay_jobs(admin, group, counting_options(how), counted_offsets_max).map(letter_count_of);
 }
 
-result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
+result<letter_count> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor,
+                                           const letter_counting& how) {
+  if (actor.is_queue())
+    return count_queue_letters(admin, actor.name, how);
   // The ACLs also hide a missing topic, and most actors never have a late record.
   if (actor.uses_failed_topic() && is_hidden_topic(admin, metadata::letter_topic(actor)))
-    return 0;
-  return replay_letters(admin, actor, {.only_checks = true}, replay_route{}, counted_letters_max)
-      .map([](const replay_report& report) {
-        auto count = report.asks + report.timers + report.orphans;
-        for (const auto& [topic, records] : report.records)
-          count += records;
-        return count;
-      });
+    return letter_count{};
+  return replay_letters(admin, actor, counting_options(how), replay_route{}, counted_offsets_max).map(letter_count_of);
 }
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks) {

@@ -19,7 +19,24 @@ struct replay_report {
   std::size_t orphans = 0;                      ///< of a source's outputs, or of a queue whose record is gone
   std::vector<std::string> warnings{};
   std::size_t refused = 0; ///< letters that their topic did not accept; `warnings` names them
+  /// After the last letter that it has sent or passed, in each partition that has one. As replay_options::until, it
+  /// limits a replay to the letters of its dry run.
+  admin_client::partition_offsets until{};
+  bool is_complete = true; ///< false if it has stopped at a limit, so that more letters may wait
+
+  /// The letters that it sends back, or would.
+  std::size_t sendable() const;
+  /// With those that it cannot send.
+  std::size_t total() const { return sendable() + timers + asks + orphans; }
 };
+
+/// Where a letter is in its dead-letter topic.
+struct letter_id {
+  partition_id partition;
+  offset at;
+};
+
+using letter_visitor = std::function<void(partition_id, const client::received_record&, bool can_be_sent)>;
 
 struct replay_options {
   bool only_checks = false;
@@ -31,7 +48,10 @@ struct replay_options {
   /// Passes the letters without sending them, so that no later replay sends them either. They stay in their topic.
   bool skips = false;
   /// Sees each selected letter that no replay has passed yet, and whether it can be sent back.
-  std::function<void(partition_id, const client::received_record&, bool can_be_sent)> on_letter{};
+  letter_visitor on_letter{};
+  std::optional<letter_id> letter{}; ///< only this one
+  /// Only letters before these offsets, and none of other partitions.
+  std::optional<admin_client::partition_offsets> until{};
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.
@@ -42,9 +62,24 @@ result<replay_report> replay_dead_letters(admin_client& admin, const std::string
 result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group,
                                            const replay_options& options);
 
-/// The letters that no replay has passed yet, among the next 1,000 records of each partition of the dead-letter topic.
-result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor);
-/// Likewise, whether a share group has any.
-result<bool> has_waiting_letters(admin_client& admin, const std::string& group);
+/// A count reads at most this many offsets of each partition, because other actors may share the dead-letter topic.
+constexpr std::int64_t counted_offsets_max = 20'000;
+
+struct letter_count {
+  std::size_t letters = 0;
+  bool is_complete = true; ///< false: there are at least so many
+};
+
+struct letter_counting {
+  std::size_t letters_max = 1'000;
+  letter_visitor on_letter{};
+};
+
+/// The letters that no replay has passed yet. The actor may be a queue.
+result<letter_count> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor,
+                                           const letter_counting& how = {});
+/// Likewise for a share group, which needs a dead-letter topic.
+result<letter_count> count_queue_letters(admin_client& admin, const std::string& group,
+                                         const letter_counting& how = {});
 
 } // namespace troupe::operations

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/bulk_records.hpp"
+#include "actors/application/committed_state.hpp"
 #include "actors/worker/any_thread/output_writer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema_client/record_filter.hpp"
@@ -23,6 +24,9 @@ struct letter_selection {
   std::optional<std::string> key;
   std::vector<schema_client::field_condition> conditions;
   std::size_t timer_instances = SIZE_MAX;
+  std::optional<std::int64_t> only_offset;
+
+  bool excludes(offset at) const { return only_offset && *only_offset != at.value(); }
 
   bool matches(const letter_copy& copy) const {
     const auto& record = copy.record;
@@ -43,6 +47,8 @@ std::string selection_terms(const letter_source& source, const replay_options& o
   auto terms = options.key ? ",k" + security::to_base64(*options.key) : "";
   for (const auto& condition : options.conditions)
     terms += ",w" + security::to_base64(condition);
+  if (options.letter)
+    terms += ",o" + security::to_base64(std::to_string(options.letter->at.value()));
   if (source.timer_instances)
     terms += ",t" + security::to_base64(std::to_string(*source.timer_instances));
   return terms;
@@ -58,6 +64,8 @@ result<letter_selection> selection_of(std::string_view terms) {
       selection.key = text;
     else if (term.front() == 't')
       selection.timer_instances = strings::to_number<std::size_t>(text).value_or(0);
+    else if (term.front() == 'o')
+      selection.only_offset = strings::to_number<std::int64_t>(text).value_or(-1);
     else if (auto condition = schema_client::field_condition::parse(text))
       selection.conditions.push_back(std::move(*condition));
     else
@@ -84,7 +92,9 @@ public:
   partition_replay(replay_run& run, client::named_partition letters, client::group_offset committed, offset end)
       : run_(run), letters_(std::move(letters)), committed_(std::move(committed)), end_(end) {}
 
-  result<void> run(offset from) {
+  /// `until` may be before the partition's end.
+  result<void> run(offset from, offset until) {
+    from_ = from;
     progress_.sent.try_emplace(run_.terms, 0);
     for (const auto& [terms, until] : progress_.sent) {
       auto selection = selection_of(terms);
@@ -92,17 +102,18 @@ public:
         return fail(std::move(selection));
       selections_[terms] = std::move(*selection);
     }
-    if ((run_.options.key || !run_.options.conditions.empty())
+    if ((run_.options.key || run_.options.letter || !run_.options.conditions.empty())
         && to_words(worker::replay_progress{progress_.sent, {}}).size() > replay_selections_max_bytes)
       return fail(errc::invalid_argument, "too many different selections are stored for " + letters_.to_string()
                                               + "; first send the older letters back, without --key and --where");
-    while (from < end_ && !run_.is_over()) {
-      const auto next = application_support::read_committed_chunk(run_.admin, letters_, from, end_, replay_chunk_bytes)
+    while (from < until && !run_.is_over()) {
+      const auto next = application_support::read_committed_chunk(run_.admin, letters_, from, until, replay_chunk_bytes)
                             .and_then([this](const application_support::batch_chunk& chunk) { return replay(chunk); });
       if (!next)
         return tl::unexpected{next.error()};
       from = *next;
     }
+    run_.report.is_complete &= from >= end_;
     return {};
   }
 
@@ -121,6 +132,8 @@ private:
         else
           return fail(std::move(copy));
     pending_bytes_ = 0;
+    // Otherwise a count would never get past the letters of other actors.
+    has_passed_letters_ |= next - from_ >= counted_offsets_max && next <= first_unsent_;
     if (!std::exchange(has_passed_letters_, false) && pending_.empty())
       return next;
     const auto copies = std::exchange(pending_, {});
@@ -137,17 +150,21 @@ private:
   void consider(const client::received_record& letter, letter_copy copy) {
     const auto at = letter.offset;
     auto show = [&](bool can_be_sent) {
+      run_.report.until[letters_.partition] = at + 1;
       if (run_.options.on_letter)
         run_.options.on_letter(letters_.partition, letter, can_be_sent);
     };
     const auto is_never_sent = copy.topic.empty() && !copy.timer_instance;
     auto has_handled = [&](const auto& earlier) {
-      return at.value() < earlier.second && (is_never_sent || selections_.at(earlier.first).matches(copy));
+      const auto& selection = selections_.at(earlier.first);
+      return at.value() < earlier.second && !selection.excludes(at) && (is_never_sent || selection.matches(copy));
     };
     if (copy.topic.empty() && !copy.skipped_as)
       return;
     if (!progress_.refused.contains(at.value()) && std::ranges::any_of(progress_.sent, has_handled)) {
       has_passed_letters_ |= at < first_unsent_;
+    } else if (selections_.at(run_.terms).excludes(at)) {
+      first_unsent_ = std::min(first_unsent_, at);
     } else if (copy.topic.empty()) {
       show(false);
       ++(run_.report.*copy.skipped_as);
@@ -215,7 +232,8 @@ private:
   replay_run& run_;
   client::named_partition letters_;
   client::group_offset committed_;
-  offset end_;
+  offset end_; ///< of the partition
+  offset from_{0};
   worker::input_mark mark_ = worker::parse_input_mark(committed_.metadata);
   worker::replay_progress progress_ = worker::parse_replay_progress(committed_.metadata);
   std::map<std::string, letter_selection> selections_; ///< by their terms
@@ -225,9 +243,29 @@ private:
   bool has_passed_letters_ = false; ///< so the position is worth committing, even without a copy
 };
 
+/// Where the run stops reading a partition with the records from `from` to `end`.
+offset reading_limit(const replay_run& run, partition_id partition, offset from, offset end) {
+  const auto& options = run.options;
+  auto until = from + std::min(end - from, run.source.records_max);
+  if (options.letter)
+    until = std::min(until, options.letter->partition == partition ? options.letter->at + 1 : from);
+  if (options.until)
+    until = std::min(until, options.until->contains(partition) ? options.until->at(partition) : from);
+  return until;
+}
+
+result<void> check_single_letters(admin_client& admin) {
+  const auto is_supported = application_support::has_metadata_level(admin, metadata::metadata_level::single_letters);
+  if (is_supported && !*is_supported)
+    return fail(errc::unsupported_version, "a single dead letter can be selected only after `troupe cluster upgrade`");
+  return is_supported.map([](bool) {});
+}
+
 } // namespace
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options) {
+  if (auto supported = options.letter ? check_single_letters(admin) : result<void>{}; !supported)
+    return fail(std::move(supported));
   auto commits =
       (options.only_checks ? result<void>{} : application_support::abort_earlier_write(admin, source.transactional_id))
           .and_then([&] { return fetch_group_commits(admin, source.position_group, false); });
@@ -240,8 +278,10 @@ result<replay_report> send_letters(admin_client& admin, const letter_source& sou
   for (const auto& [partition, end] : *ends) {
     const client::named_partition letters{source.topic, partition};
     const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
-    const auto until = from + std::min(end.value() - from.value(), source.records_max);
-    if (auto done = partition_replay{run, letters, (*commits)[letters], until}.run(from); !done)
+    const auto until = reading_limit(run, partition, from, end);
+    if (until <= from && (options.letter || options.until))
+      continue;
+    if (auto done = partition_replay{run, letters, (*commits)[letters], end}.run(from, until); !done)
       return fail(done.error().code, done.error().detail
                                          + (run.sent == 0 || options.only_checks
                                                 ? ""

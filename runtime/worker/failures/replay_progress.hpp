@@ -2,7 +2,10 @@
 // the selections of earlier replays, so its size does not depend on how many letters they matched. Pure.
 //
 //     metadata = *(' sent=' offset *(',' term) | ' refused=' offset)
-//     term     = ('k' | 'w' | 't') base64    a key, a condition, or the number of instances whose timers were sent
+//     term     = ('k' | 'w' | 't' | 'o') base64
+//
+// A term is a key, a condition, the number of instances whose timers were sent, or the offset of one letter. Release
+// 0.9.0 takes the last for an invalid condition, so it refuses to replay rather than send that letter twice.
 //
 // Other words are those of input_mark.hpp.
 #pragma once

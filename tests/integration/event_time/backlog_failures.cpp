@@ -48,7 +48,7 @@ CAF_TEST(a line of a file that its topic refuses costs one dead letter) {
   CAF_CHECK_EQUAL(cluster.values("dead"), lines{largest + "y"});
   CAF_CHECK_EQUAL(cluster.instances("a").at(0).restarts, 0U);
   auto waiting_letters = [&] {
-    return operations::count_waiting_letters(cluster.admin, cluster.definition("a")).value();
+    return operations::count_waiting_letters(cluster.admin, cluster.definition("a")).value().letters;
   };
   CAF_CHECK_EQUAL(waiting_letters(), 1U); // for `troupe status`
   const auto report = operations::replay_dead_letters(cluster.admin, "a").value();

@@ -40,7 +40,7 @@ public:
   }
   bool has_topic(const std::string& name) { return admin.describe_topic(name).has_value(); }
   std::size_t waiting(const std::string& name = "windows") {
-    return operations::count_waiting_letters(admin, admin_requests::find_actor(admin, name).value()).value();
+    return operations::count_waiting_letters(admin, admin_requests::find_actor(admin, name).value()).value().letters;
   }
 
   actor_definition actor = windows_actor();

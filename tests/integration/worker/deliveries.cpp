@@ -23,7 +23,7 @@ void make_letters(metering& cluster, const std::string& trouble) {
   cluster.set_trouble(trouble);
   send_each_kind(cluster, "bad");
   cluster.advance(20s);
-  CAF_REQUIRE(operations::count_waiting_letters(cluster.admin, cluster.actor).value() == 5);
+  CAF_REQUIRE(operations::count_waiting_letters(cluster.admin, cluster.actor).value().letters == 5);
 }
 
 void rename_to(metering& cluster, const lines& names) {
@@ -123,7 +123,7 @@ CAF_TEST(a failed ask has no effect after a rename and resets) {
       CAF_CHECK(cluster.client().ask("a", "bad", "record").has_value() == (trouble == "none"));
   }
   CAF_CHECK(operations::replay_dead_letters(cluster.admin, "a").value().asks == 4);
-  CAF_CHECK(operations::count_waiting_letters(cluster.admin, cluster.actor).value() == 0);
+  CAF_CHECK(operations::count_waiting_letters(cluster.admin, cluster.actor).value().letters == 0);
   rename_to(cluster, {"b"});
   for (const std::string trouble : {"throws", "none"}) { // an ask that fails only in a rebuild still counts
     cluster.set_trouble(trouble);

@@ -162,11 +162,11 @@ CAF_TEST(a failed result is replayed without its task and a failed ask is not ) 
   CAF_REQUIRE(run.cluster.run_until([&] { return run.cluster.records("dead").size() == 2; }));
   run.cluster.place([](auto& actor) { actor.options["fixed"] = "yes"; });
   run.cluster.advance(2s);
-  CAF_CHECK(operations::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 2);
+  CAF_CHECK(operations::count_waiting_letters(run.cluster.admin, run.cluster.actor).value().letters == 2);
   CAF_CHECK(operations::replay_dead_letters(run.cluster.admin, "a").value().asks == 1);
   CAF_CHECK_EQUAL(run.outputs(1), lines{"a=poison"});
   CAF_CHECK(run.attempts["poison"].size() == 1);
-  CAF_CHECK(operations::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 0);
+  CAF_CHECK(operations::count_waiting_letters(run.cluster.admin, run.cluster.actor).value().letters == 0);
 }
 
 CAF_TEST(a record with an unknown task waits for the fix) {

@@ -160,7 +160,11 @@ def no_command_or_route_is_left_out(_):
         flags = {name for option in all_commands()[path_of(line)]["options"] for name in option["names"]}
         check({"--dry-run", "--json"} <= flags and ("--yes" in flags or line[0] != "!"), line)
     code = "".join(file.read_text() for file in (node.ROOT / "actors/admin/console").glob("*_api.cpp"))
-    routes = {name for name, verb in re.findall(r'"(\w+/(\w+))",\s*route_kind::write', code) if verb not in UNCHANGING}
+    routes = {
+        name
+        for name, verb in re.findall(r'"(\w+/(\w+))",\s*(?:\.kind = )?route_kind::write', code)
+        if verb not in UNCHANGING
+    }
     check_equal(routes, {route[0] for _, route, _ in STEPS if route} | ROUTES_ELSEWHERE, "the routes")
 
 
@@ -193,7 +197,7 @@ def every_route_has_a_true_dry_run(source):
             before = probe and look(broker, probe)
             dry = console.request(route, {**arguments, "dry_run": True})
             check_equal(probe and look(broker, probe), before, f"after the dry run of {route}")
-            real = console.request(route, arguments)
+            real = console.request(route, arguments | dry[1].get("plan", {}))
             check(dry[0] == real[0] and (dry[0] == 200) == bool(probe), f"{route}: {dry} and {real}")
             check_equal([dry[1].get("dry_run"), real[1].get("dry_run")], [probe and True, None], route)
             check("dry_run" not in dry[1].get("error", ""), dry)
