@@ -81,8 +81,9 @@ interface RecordPage {
   unread: number[];
 }
 
-interface Group {
-  name: string; type: string; state: string; member_count: number | null; lag: number | null; error?: string;
+interface WaitingLetters { letters_to_replay?: number | null; has_more_letters?: boolean }
+interface Group extends WaitingLetters {
+  name: string; type: string; state: string; member_count: number | null; lag: number | null; lag_is_partial: boolean; error?: string;
   topics: { name: string; lag: number | null }[]; failed?: number; discarded?: number; waiting?: number; waiting_since_ms?: number | null;
 }
 interface GroupDetails extends Group {
@@ -101,13 +102,13 @@ interface Instance {
   open_calls: number; oldest_call_ms: number | null; call_error: string; waits_for: string; problem: string;
   blocked_at: InputRecord | null;
 }
-interface Actor {
+interface Actor extends WaitingLetters {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
   inputs: string[]; outputs: string[]; tables: string[]; dead_letter_topic: string; configs: Fields; instances: Instance[];
-  is_queue: boolean; endpoint: string; windows_show_results: boolean; problems: string[]; warnings: string[]; letters_to_replay?: number | null;
+  is_queue: boolean; is_stateless: boolean; endpoint: string; windows_show_results: boolean; problems: string[]; warnings: string[]; letter_errors?: string[];
   standbys: { standby_of: number; node: string; state: string; last_error: string }[];
 }
-interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_names: Fields; errors: string[]; omitted: number }
+interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; hidden_topics: string[]; node_names: Fields; errors: string[]; omitted: number }
 interface CopyProgress { lag: number | null; bytes_per_second: number; seconds_left: number | null }
 interface ClusterLink extends CopyProgress {
   name: string; state: string; source: string; source_cluster_id: string; coordinator: number; has_failed: boolean; topic_count: number; group_count: number;

@@ -1,7 +1,7 @@
 // The changes on a topic's page.
 import { note, problem } from "../components/basics.js";
-import { Action, checkbox, ConfirmedChange, input, numberInput, select, splitPairs, textArea, timeInput, valueOf } from "../components/forms.js";
-import { DryRun, PreviewedChange } from "../components/previews.js";
+import { Action, checkbox, input, numberInput, select, splitPairs, textArea, timeInput, valueOf } from "../components/forms.js";
+import { ConfirmedChange, discardsOr, PreviewedChange } from "../components/previews.js";
 import { table } from "../components/table.js";
 import { change, get, NotFound, useOnce } from "../core/api.js";
 import { Fragment, h, useState } from "../core/preact.js";
@@ -48,8 +48,7 @@ function Produce({ name, partitions }) {
     textArea("Headers, one name=value per line", "headers"), numberInput("Partition", "partition", { max: partitions - 1, placeholder: "By key" }));
 }
 
-/** @param {{warnings: string[]}} preview */
-const discards = ({ warnings }) => (warnings.length > 0 ? warnings.map(problem) : note("No record would be deleted."));
+const discards = discardsOr("No record would be deleted.");
 
 /** @param {Topic} topic */
 function DeleteRecords({ name, partitions }) {
@@ -60,7 +59,6 @@ function DeleteRecords({ name, partitions }) {
     view: preview => [discards(preview), table("New start offsets", Object.entries(preview.offsets), [
       { title: "Partition", cell: ([partition]) => partition }, { title: "Deleted before offset", numeric: true, cell: ([, offset]) => offset }])],
     isPossible: ({ warnings }) => warnings.length > 0,
-    confirmed: ({ offsets }, { partition }) => ({ name, partition, offsets }),
     done: () => `Deleted records of ${name}.`,
   },
   select("Delete", "before", [["offset", "Before an offset"], ["time", "Before a time"], ["end", "All records"]],
@@ -77,18 +75,22 @@ export function topicActions(topic) {
     request: (/** @type {Fields} */ fields) => ({ ...fields, name }),
     done: (/** @type {Fields} */ fields) => `The topic now has ${fields.partitions} partitions.`,
   };
-  async function remove(/** @type {Fields} */ fields) {
-    if (fields.name.trim() !== name) throw new Error("The name does not match.");
-    await change("topics/delete", { name });
-    navigate("topics");
-    return `Deleted topic ${name}.`;
-  }
+  const deletion = {
+    label: "Delete", title: `Delete ${name}`, look: /** @type {const} */ ("danger"), route: "topics/delete", atOnce: true, request: () => ({ name }), view: discards,
+    check(/** @type {Fields} */ fields) {
+      if (fields.name.trim() !== name) throw new Error("The name does not match.");
+    },
+    done() {
+      navigate("topics");
+      return `Deleted topic ${name}.`;
+    },
+  };
   return [
     !topic.mirror && [h(Produce, topic),
       h(ConfirmedChange, growth, note("Keys will map to different partitions. This cannot be undone."),
         numberInput("New total", "partitions", { min: partitions + 1, required: true })),
       h(DeleteRecords, topic)],
-    h(Action, { label: "Delete", title: `Delete ${name}`, look: "danger", run: remove }, note("This deletes all of its records and cannot be undone."),
-      h(DryRun, { route: "topics/delete", body: { name }, view: discards }), input("Type the topic's name to confirm", "name", { required: true })),
+    h(PreviewedChange, deletion, note("This deletes all of its records and cannot be undone."),
+      input("Type the topic's name to confirm", "name", { required: true })),
   ];
 }

@@ -3,7 +3,8 @@ import { usePoll } from "../core/api.js";
 import { bytes, duration, matches } from "../core/format.js";
 import { h } from "../core/preact.js";
 import { badge, card, loaded, note, toolbar } from "./basics.js";
-import { checkbox, ConfirmedChange, input, select, useFilter } from "./forms.js";
+import { checkbox, input, select, useFilter } from "./forms.js";
+import { ConfirmedChange } from "./previews.js";
 import { table } from "./table.js";
 
 /** @typedef {{type: "topic" | "broker" | "group", name: string}} Resource */

@@ -1,5 +1,5 @@
 // Inputs, dialogs, and the buttons that change the cluster.
-import { change, messageOf, post } from "../core/api.js";
+import { messageOf } from "../core/api.js";
 import { Fragment, h, useLayoutEffect, useRef, useSession, useState } from "../core/preact.js";
 import { useRemembered } from "../core/router.js";
 import { button, problem, toolbar } from "./basics.js";
@@ -81,13 +81,14 @@ export function Dialog({ title, onClose, wide, children }) {
  * @property {"primary" | "danger" | "small"} [look]
  * @property {boolean} [wide]
  * @property {boolean} [onlyReads] it is offered in a read-only console too
+ * @property {boolean} [isWaiting] it cannot be submitted yet
  * @property {() => void} [onOpen]
  * @property {() => void} [onInput]
  * @property {Content} [children]
  */
 
 /** @param {ActionProps & {close: () => void}} props */
-function ActionForm({ label, submit = label, look, run, onInput, close, children }) {
+function ActionForm({ label, submit = label, look, run, isWaiting, onInput, close, children }) {
   const [state, setState] = useState({ isBusy: false, error: "" });
   async function onSubmit(/** @type {Event} */ event) {
     setState({ isBusy: true, error: "" });
@@ -102,7 +103,7 @@ function ActionForm({ label, submit = label, look, run, onInput, close, children
     }
   }
   return h("form", { class: "stack", onSubmit, onInput }, children, problem(state.error),
-    toolbar(button("Cancel", close), h("button", { class: look === "danger" ? look : "primary", disabled: state.isBusy }, submit)));
+    toolbar(button("Cancel", close), h("button", { class: look === "danger" ? look : "primary", disabled: state.isBusy || isWaiting }, submit)));
 }
 
 /** A button that asks for its arguments, or for confirmation, in a dialog. @param {ActionProps} props */
@@ -117,24 +118,4 @@ export function Action(props) {
   }
   return h(Fragment, null, button(props.label, open, { class: props.look, disabled: readOnly !== null, title: readOnly }),
     isOpen && h(Dialog, { title: props.title ?? props.label, onClose: close, wide: props.wide }, h(ActionForm, { ...props, close })));
-}
-
-/**
- * An action whose route has a dry run. If that warns of losing records, the change waits for a confirmation.
- * @param {Omit<ActionProps, "run"> & {route: string, request: (fields: Fields) => object, done: (fields: Fields) => string, consent?: string}} props
- */
-export function ConfirmedChange({ route, request, done, consent = "Discard these records", children, ...props }) {
-  const [checked, setChecked] = useState({ body: "", warnings: /** @type {string[]} */ ([]) });
-  async function run(/** @type {Fields} */ { confirmed, ...fields }) {
-    const body = request(fields);
-    if (!confirmed || checked.body !== JSON.stringify(body)) {
-      const { warnings } = await post(route, { ...body, dry_run: true });
-      setChecked({ body: JSON.stringify(body), warnings });
-      if (warnings.length > 0) return null;
-    }
-    await change(route, body);
-    return done(fields);
-  }
-  return h(Action, { ...props, run, onOpen: () => setChecked({ body: "", warnings: [] }) }, children,
-    checked.warnings.length > 0 && h("div", { key: checked.body, class: "stack" }, checked.warnings.map(problem), checkbox(consent, "confirmed")));
 }

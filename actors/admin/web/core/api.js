@@ -10,6 +10,9 @@ export class Denied extends Error {}
 
 export class NotFound extends Error {}
 
+/** A change was refused, because its preview is out of date. */
+export class PlanChanged extends Error {}
+
 /** The cluster is not in the state that the request assumes. */
 export class Conflict extends Error {}
 
@@ -38,6 +41,7 @@ async function bodyOf(response) {
   if (response.ok) return response.json();
   const { error } = await response.json().catch(() => ({ error: `HTTP status ${response.status}` }));
   if (response.status === 404) throw new NotFound(error);
+  if (response.status === 412) throw new PlanChanged(error);
   if (response.status === 409) throw new Conflict(error);
   if ([429, 502, 503, 504].includes(response.status)) throw new Unavailable(error);
   throw [401, 403].includes(response.status) ? new Denied(error) : new Error(error);
@@ -46,14 +50,14 @@ async function bodyOf(response) {
 /** @template {keyof Routes} R @param {R} route @param {Query} query @returns {Promise<Routes[R]>} */
 export const get = (route, query) => send(`/v2/${route}?${queryString(query)}`).then(bodyOf);
 
-/** @param {string} route @param {object} body */
-export async function post(route, body) {
-  return bodyOf(await send(`/v2/${route}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) }));
+/** @param {string} route @param {object} body @param {Fields} [headers] */
+export async function post(route, body, headers) {
+  return bodyOf(await send(`/v2/${route}`, { method: "POST", headers: { "Content-Type": "application/json", ...headers }, body: JSON.stringify(body) }));
 }
 
-/** Posts, then refreshes what is on the screen. @param {string} route @param {object} body */
-export async function change(route, body) {
-  const response = await post(route, body);
+/** Posts, then refreshes what is on the screen. @param {string} route @param {object} body @param {Fields} [headers] */
+export async function change(route, body, headers) {
+  const response = await post(route, body, headers);
   changes.dispatchEvent(new Event("change"));
   return response;
 }

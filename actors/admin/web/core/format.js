@@ -37,6 +37,9 @@ export function timestamp(ms) {
 /** @param {Maybe<number>} number @param {string} noun */
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
 
+/** @param {Maybe<number>} number @param {Maybe<boolean>} isLowerBound */
+export const countAtLeast = (number, isLowerBound) => (isLowerBound ? `at least ${count(number ?? 0)}` : count(number));
+
 /** @param {string} text @param {string} filter */
 export const matches = (text, filter) => text.toLowerCase().includes(filter.toLowerCase());
 

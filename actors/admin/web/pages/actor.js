@@ -2,6 +2,7 @@
 import { badge, card, columns, facts, link, loaded, name, note, page, problem, stateBadge, tiles, toneOf, toolbar, warning } from "../components/basics.js";
 import { lagChart } from "../components/chart.js";
 import { Action } from "../components/forms.js";
+import { PauseAction } from "../components/pause.js";
 import { numberColumn, table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
 import { bytes, count, plain, rate, sum, timestamp } from "../core/format.js";
@@ -10,14 +11,9 @@ import { h } from "../core/preact.js";
 import { pageUrl } from "../core/router.js";
 import { AskAction, StateCard } from "./actor_state.js";
 import { windowsCard } from "./actor_windows.js";
-import { failureCount } from "./failures.js";
+import { failureCount, waitingLetters } from "./failures.js";
 
 const SCRIPT_LINE = /\bscript:(\d+):/;
-const CONTROLS = {
-  Pause: "Its instances commit and stop handling records until it is resumed.",
-  Resume: "Its instances continue from their commits.",
-  Restart: "Every instance restarts from its commits, including failed ones.",
-};
 
 /** @param {Actor} actor */
 export function sampleActor(actor) {
@@ -40,11 +36,18 @@ export function actorHealth({ state, problems, warnings, instances }) {
   return instances.map(instanceHealth).find(([, tone]) => tone !== "good") ?? (warnings.length > 0 ? ["has a warning", "warn"] : [state, "good"]);
 }
 
-/** @param {Actor} actor @param {keyof CONTROLS} label */
-function control(actor, label) {
-  const run = () => change(`actors/${label.toLowerCase()}`, { name: actor.name }).then(() => `${label} requested for ${actor.name}.`);
-  return h(Action, { key: label, label, title: `${label} ${actor.name}`, run }, note(CONTROLS[label]));
+/** @param {Actor} actor */
+function controls({ name: actor, paused }) {
+  const done = (/** @type {string} */ verb) => `${verb} requested for ${actor}.`;
+  const effects = { Pause: "Its instances commit and stop handling records until it is resumed.", Resume: "Its instances continue from their commits." };
+  const restart = () => change("actors/restart", { name: actor }).then(() => done("Restart"));
+  return [h(PauseAction, { routes: "actors", name: actor, isPaused: paused, effects, done }),
+    h(Action, { label: "Restart", title: `Restart ${actor}`, run: restart }, note("Every instance restarts from its commits, including failed ones."))];
 }
+
+/** If its letters cannot be read, those that its instances have written since they started. @param {Actor} actor */
+const deadLetters = actor => (actor.letters_to_replay == null
+  ? failureCount(sum(actor.instances.map(instance => instance.dead_letters)), actor.name, actor.is_queue) : waitingLetters(actor, actor.is_queue));
 
 /** @param {string[]} topics */
 const topicLinks = topics => (topics.length > 0 ? topics.map(topic => link("topic", topic)) : "–");
@@ -74,11 +77,13 @@ function skipControls({ name: actor, dead_letter_topic: letters }, record) {
 }
 
 /** Each distinct error once, with the instances that have it. @param {Actor} actor */
-function errorsOf({ instances, standbys, last_error: last }) {
+function errorsOf({ instances, standbys, last_error: last, letter_errors: ofLetters = [] }) {
   const found = [
     ...instances.flatMap(one => [[one.last_error, `instance ${plain(one.instance)}`], [one.call_error, `a call of instance ${plain(one.instance)}`]]),
     ...standbys.map(one => [one.last_error, `the standby of instance ${one.standby_of}`]),
   ];
+  const isNew = (/** @type {string} */ text) => !found.some(([other]) => other.includes(text));
+  found.push(...ofLetters.filter(isNew).map(text => [text, "a dead letter, which may be from before the actor's last change"]));
   return [...new Set([last, ...found.map(([text]) => text)])].filter(Boolean)
     .map(text => ({ text, sources: found.filter(([other]) => other === text).map(([, source]) => source) }));
 }
@@ -110,15 +115,15 @@ const definitionCard = ({ name: group, configs, inputs, outputs }) => card("Defi
 export function ActorPage(props) {
   const poll = usePoll("actor", { name: props.name }, sampleActor);
   const actions = poll.data && [
-    poll.data.inputs.length > 0 && h(AskAction, { key: "Ask", name: props.name }),
-    control(poll.data, poll.data.paused ? "Resume" : "Pause"), control(poll.data, "Restart"),
+    poll.data.inputs.length > 0 && h(AskAction, { key: "Ask", name: props.name, isStateless: poll.data.is_stateless }),
+    controls(poll.data),
   ];
   return page(props.name, actions, loaded(poll, actor => [
     actor.problems.map(problem),
     actor.warnings.map(warning),
     tiles({
       "State": badge(...actorHealth(actor)), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
-      "Dead letters": failureCount(actor.letters_to_replay ?? sum(actor.instances.map(instance => instance.dead_letters)), actor.name, actor.is_queue),
+      "Dead letters": deadLetters(actor),
     }),
     errorCard(actor),
     windowsCard(actor),
@@ -129,7 +134,7 @@ export function ActorPage(props) {
       { title: "Node", sort: "node", cell: one => name(one.node || "–") },
       { title: "State", width: 8, sort: "state", cell: one => badge(...instanceHealth(one)) },
       numberColumn("Lag", "lag"), numberColumn("Handled", "handled", count, 9),
-      numberColumn("Given up", "dead_letters", number => failureCount(number, actor.name, actor.is_queue), 8),
+      numberColumn("Given up", "dead_letters", count, 8),
       numberColumn("Store", "store_bytes", bytes), numberColumn("Version", "version"), numberColumn("Restarts", "restarts"),
     ])),
     actor.standbys.length > 0 && card("Standbys", table("Standbys", actor.standbys, [

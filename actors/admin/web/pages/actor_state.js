@@ -3,20 +3,38 @@ import { button, card, loaded, note, toolbar } from "../components/basics.js";
 import { Action, input, submitted, textArea } from "../components/forms.js";
 import { PAGE_ROWS, table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
-import { h, useState } from "../core/preact.js";
+import { bytes } from "../core/format.js";
+import { h, useRef, useState } from "../core/preact.js";
 import { preview } from "../records/record.js";
 
-/** The dialog stays open and shows the reply. @param {{name: string}} props */
-export function AskAction({ name }) {
+const randomKey = () => `console-${crypto.getRandomValues(new BigUint64Array(2)).join("-")}`;
+
+/** The dialog stays open and shows the reply. @param {{name: string, isStateless: boolean}} props */
+export function AskAction({ name, isStateless }) {
   const [reply, setReply] = useState(/** @type {Bytes} */ (null));
+  // An ask without a reply may still be handled, so the same message is repeated under the same idempotency key.
+  const unanswered = useRef(/** @type {Map<string, string>} */ (new Map()));
   async function run(/** @type {Fields} */ fields) {
+    const message = JSON.stringify([name, fields]);
+    const key = unanswered.current.get(message) ?? randomKey();
+    unanswered.current.set(message, key);
     setReply(null);
-    setReply((await change("actors/ask", { ...fields, name })).reply);
+    setReply((await change("actors/ask", { ...fields, name }, isStateless ? {} : { "Idempotency-Key": key })).reply);
+    unanswered.current.delete(message);
     return null;
   }
   return h(Action, { label: "Ask", title: `Ask ${name}`, run, onOpen: () => setReply(null) },
     input("Key", "key", { required: true }), input("Type", "type", { placeholder: "if it takes several" }), textArea("Message", "value"),
+    isStateless && note("This actor keeps no state, so it handles a repeated ask again."),
     reply && h("div", { role: "status" }, h("h3", null, "Reply"), h("pre", { "aria-label": "Reply" }, reply.text ?? `0x${reply.hex}`)));
+}
+
+/** @param {Bytes} value */
+function wholeValue(value) {
+  if (!value) return preview(value);
+  const shownBytes = value.text === undefined ? (value.hex ?? "").length / 2 : new Blob([value.text]).size;
+  return [h("code", { class: "wrapped" }, value.text ?? `0x${value.hex}`),
+    shownBytes < value.size_bytes && note(`Only the first ${bytes(shownBytes)} of ${bytes(value.size_bytes)} are shown. Read its key to see more.`)];
 }
 
 /** Pages forward from the key at which the last page ended. @param {{name: string, fields: Fields}} props */
@@ -26,7 +44,7 @@ function Entries({ name, fields }) {
   return loaded(usePoll("entries", { ...fields, ...page, name, limit: PAGE_ROWS }), found => [
     table("Entries", found.entries, [
       { title: "Key", width: 16, cell: entry => preview(entry.key) },
-      { title: "Value", cell: entry => preview(entry.value) },
+      { title: "Value", cell: entry => wholeValue(entry.value) },
     ]),
     found.has_more && !found.next_key?.text && note("Only the first entries are shown, because the next key is not text."),
     (found.has_more || starts.length > 0) && toolbar(

@@ -3,16 +3,16 @@ import { card, link, loaded, note, stateBadge, toolbar } from "../components/bas
 import { useFilter } from "../components/forms.js";
 import { numberColumn, table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
-import { count, plural, rate } from "../core/format.js";
+import { countAtLeast, plural, rate } from "../core/format.js";
 import { sample, slope } from "../core/history.js";
-import { failureCount } from "./failures.js";
+import { failureCount, waitingLetters } from "./failures.js";
 
 const TOPICS_SHOWN = 2;
 /** @type {import("../components/table.js").Column<Group>[]} */
 const WAITING_COLUMNS = [numberColumn("Waiting", "waiting")];
 /** @type {import("../components/table.js").Column<Group>[]} */
 const FAILURE_COLUMNS = [
-  { ...numberColumn("Failed", "failed"), cell: group => failureCount(group.failed, group.name, true) },
+  { ...numberColumn("Failed", "letters_to_replay", undefined, 9), cell: group => waitingLetters(group, true) },
   { ...numberColumn("Discarded", "discarded"), cell: group => failureCount(group.discarded, group.name, true) },
 ];
 
@@ -21,6 +21,9 @@ export const groupKind = group => (group.type === "share" ? "queue" : "group");
 
 /** @param {Group} group */
 export const sampleGroup = group => sample(`lag group ${group.name}`, group.lag);
+
+/** Partitions without a committed offset are not in it. @param {Group} group */
+export const totalLag = ({ lag, lag_is_partial: isPartial }) => countAtLeast(lag, lag !== null && isPartial);
 
 /** @param {Group} group */
 export function lagTrend(group) {
@@ -44,7 +47,7 @@ export function GroupList({ title, query }) {
       { title: "State", sort: "state", width: 11, cell: group => stateBadge(group.state) },
       { title: "Type", sort: "type", width: 7, cell: group => group.type },
       { title: "Topics", cell: topicsCell },
-      numberColumn("Members", "member_count"), numberColumn("Total lag", "lag", count, 9),
+      numberColumn("Members", "member_count"), { ...numberColumn("Total lag", "lag", undefined, 10), cell: totalLag },
       ...(groups.some(group => group.waiting) ? WAITING_COLUMNS : []),
       ...(groups.some(group => group.failed) ? FAILURE_COLUMNS : []),
       { title: "Trend", width: 7, numeric: true, cell: lagTrend },

@@ -1,9 +1,10 @@
 // Cluster links: the list, and one link with its topics and groups.
 import { closingActions, createLinkAction } from "../actions/link.js";
 import { badge, card, facts, link, loaded, name, nodeLink, note, page, problem, tiles, toolbar } from "../components/basics.js";
-import { Action, useFilter } from "../components/forms.js";
+import { useFilter } from "../components/forms.js";
+import { PauseAction } from "../components/pause.js";
 import { numberColumn, table } from "../components/table.js";
-import { change, usePoll } from "../core/api.js";
+import { usePoll } from "../core/api.js";
 import { byteRate, count, duration, matches } from "../core/format.js";
 import { h } from "../core/preact.js";
 
@@ -41,13 +42,10 @@ export function LinksPage() {
 }
 
 /** @param {ClusterLink} one */
-function pauseAction(one) {
-  const [label, route, done, effect] = one.state === "paused"
-    ? /** @type {const} */ (["Resume", "links/resume", "Resumed", "The link goes on copying."])
-    : /** @type {const} */ (["Pause", "links/pause", "Paused", "The link stops copying records and group offsets. Its mirrors stay read-only."]);
-  const run = () => change(route, { name: one.name }).then(() => `${done} link ${one.name}.`);
-  return h(Action, { label, title: `${label} ${one.name}`, run }, note(effect));
-}
+const pauseAction = one => h(PauseAction, {
+  routes: "links", name: one.name, isPaused: one.state === "paused", done: verb => `${verb}d link ${one.name}.`,
+  effects: { Pause: "The link stops copying records and group offsets. Its mirrors stay read-only.", Resume: "The link goes on copying." },
+});
 
 /** @param {ClusterLink} one */
 function problemsOf({ problems }) {

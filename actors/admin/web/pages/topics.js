@@ -1,6 +1,7 @@
 // All topics. The server filters, sorts and pages them.
 import { badge, card, link, loaded, page, toolbar } from "../components/basics.js";
-import { checkbox, ConfirmedChange, input, numberInput, parsePairs, textArea, useFilter } from "../components/forms.js";
+import { checkbox, input, numberInput, parsePairs, textArea, useFilter } from "../components/forms.js";
+import { ConfirmedChange } from "../components/previews.js";
 import { numberColumn, table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
 import { byteRate, bytes, count } from "../core/format.js";

@@ -20,8 +20,9 @@ const EDGES_MAX = 200;
 /** @param {string} kind @param {string} text @param {string} status @param {string} detail @param {Tone} tone @returns {Vertex} */
 const vertex = (kind, text, status, detail, tone) => ({ url: pageUrl(kind, { name: text }), kind, name: text, status, detail, tone });
 
-/** @param {string} text @param {Topic} [topic] */
-function topicVertex(text, topic) {
+/** @param {string} text @param {Topic | undefined} topic @param {boolean} isHidden */
+function topicVertex(text, topic, isHidden) {
+  if (isHidden) return vertex("topic", text, "hidden", "needs Describe", "plain");
   if (!topic) return vertex("topic", text, "not found", "", "bad");
   const [health, tone] = topicHealth(topic);
   const detail = `${rate(topic.rates?.records_in)} · ${byteRate(topic.rates?.bytes_in)}`;
@@ -41,9 +42,9 @@ const endpointVertex = ({ name: actor, endpoint, inputs }) => ({
 });
 
 /** The edges that touch a name with `filter` in it. @param {Topology} topology @param {string} filter */
-function flowGraph({ actors, groups, topics }, filter) {
+function flowGraph({ actors, groups, topics, hidden_topics: hidden }, filter) {
   const byName = new Map(topics.map(topic => [topic.name, topic]));
-  const topic = (/** @type {string} */ text) => topicVertex(text, byName.get(text));
+  const topic = (/** @type {string} */ text) => topicVertex(text, byName.get(text), hidden.includes(text));
   /** @type {Map<string, Vertex>} */
   const vertices = new Map();
   /** @type {Edge[]} */
@@ -70,7 +71,7 @@ function flowGraph({ actors, groups, topics }, filter) {
     if (actor.dead_letter_topic) connect(self, topic(actor.dead_letter_topic), 0, true);
   }
   for (const group of groups.filter(one => !actors.some(actor => actor.name === one.name))) {
-    const self = vertex(groupKind(group), group.name, group.state, `${plural(group.member_count, "member")} · lag ${compact(group.lag)}`, toneOf(group.state));
+    const self = vertex(groupKind(group), group.name, group.state, `${plural(group.member_count, "member")} · lag ${group.lag !== null && group.lag_is_partial ? "≥ " : ""}${compact(group.lag)}`, toneOf(group.state));
     for (const input of group.topics) connect(topic(input.name), self, group.member_count && byName.get(input.name)?.rates?.bytes_out);
   }
   return { vertices: [...vertices.values()], edges, omitted };

@@ -1,17 +1,18 @@
 // Transactional ids, those with an open transaction first.
 import { assignment, card, loaded, name, nodeLink, note, page, stateBadge, toolbar } from "../components/basics.js";
-import { Action, useFilter } from "../components/forms.js";
+import { useFilter } from "../components/forms.js";
+import { PreviewedChange } from "../components/previews.js";
 import { numberColumn, table } from "../components/table.js";
-import { change, usePoll } from "../core/api.js";
-import { count, duration, plain } from "../core/format.js";
+import { usePoll } from "../core/api.js";
+import { count, duration, plain, timestamp } from "../core/format.js";
 import { h } from "../core/preact.js";
 
 /** @param {Transaction} transaction */
-function abortAction({ id }) {
-  const run = () => change("transactions/abort", { id }).then(() => `Fenced the producer of ${id}.`);
-  return h(Action, { label: "Abort", title: `Abort ${id}`, look: "small", run },
-    note("This aborts the open transaction and fences its producer, which then has to be restarted."));
-}
+const abortAction = ({ id }) => h(PreviewedChange, {
+  label: "Abort", title: `Abort ${id}`, look: "small", route: "transactions/abort", atOnce: true, request: () => ({ id }),
+  view: open => [h("p", null, `The transaction began at ${timestamp(open.started_ms)}.`), assignment(open.partitions)],
+  done: () => `Fenced the producer of ${id}.`,
+}, note("This aborts the open transaction and fences its producer, which then has to be restarted."));
 
 export function TransactionsPage() {
   const [filter, filterBox] = useFilter("Filter transactional ids");
