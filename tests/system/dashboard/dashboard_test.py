@@ -3,7 +3,6 @@
 Run alone: TROUPE_BIN=build/release/troupe tests/system/dashboard/run.sh [part of a case's name ...]
 SCREENSHOTS=DIRECTORY saves a picture of each page.
 """
-
 import functools
 import json
 import pathlib
@@ -47,9 +46,7 @@ class Bench:
 
     def __init__(self, folder):
         self.admin = process.free_port()
-        self.node = node.Node(
-            folder / "node", settings={"admin_listener": f"127.0.0.1:{self.admin}", **console_api.SMALL_INTERNAL_TOPICS}
-        )
+        self.node = node.Node(folder / "node", settings={"admin_listener": f"127.0.0.1:{self.admin}", **console_api.SMALL_INTERNAL_TOPICS})
         self.node.start()
         self.node.create_topic("orders")
         self.browser = browser.Browser(folder)
@@ -84,9 +81,7 @@ def it_loads(bench):
     page.shows("node 1", "#who")
     page.until("document.querySelectorAll('.tree li').length > 5")
     page.shows("disk", ".tree li:has(> [title=broker])")
-    outside = page.value(
-        "performance.getEntriesByType('resource').map(e => new URL(e.name).host).filter(h => h !== location.host).join()"
-    )
+    outside = page.value("performance.getEntriesByType('resource').map(e => new URL(e.name).host).filter(h => h !== location.host).join()")
     check_equal(outside, "", "hosts beside the node")
 
 
@@ -98,11 +93,7 @@ def a_record_is_there_within_two_seconds(bench):
     page = bench.tail()
     slowest = max(bench.seconds_until_shown(f"record <b>{i}</b>") for i in range(5))
     check(slowest <= 2, f"{slowest:.2f} s")
-    check_equal(
-        [row[4] for row in page.rows("Records")[:6]],
-        [f"record <b>{i}</b>" for i in range(4, -1, -1)] + ["the first"],
-        "each once",
-    )
+    check_equal([row[4] for row in page.rows("Records")[:6]], [f"record <b>{i}</b>" for i in range(4, -1, -1)] + ["the first"], "each once")
     check_equal(page.value("document.querySelectorAll('table b').length"), 0, "markup from a record")
     return f"{slowest:.2f} s at the most"
 
@@ -155,7 +146,6 @@ def records_are_paged_and_searched(bench):
 
     def await_offsets(wanted):
         page.rows("Records", lambda rows: [int(row[2]) for row in rows] == list(wanted))
-
     await_offsets(range(119, 69, -1))
     page.click("Next")
     await_offsets(range(69, 19, -1))
@@ -180,9 +170,7 @@ def offsets_are_reset_and_a_transaction_aborted(bench):
     check_equal(page.rows("New offsets"), [["jobs", "0", "3", "8"]], "the preview")
     page.screenshot("reset")
     page.click("Apply")
-    page.until(
-        "[7, 2].every(lag => Chart.getChart(document.querySelector('canvas')).data.datasets[0].data.some(point => point.y === lag))"
-    )
+    page.until("[7, 2].every(lag => Chart.getChart(document.querySelector('canvas')).data.datasets[0].data.some(point => point.y === lag))")
     with bench.node.connect() as c:
         group_wire.heartbeat(c, MARKUP, "member-1", 0, **group_wire.joining("jobs"))
     page.click("Members")
@@ -209,19 +197,13 @@ def numbers_move(bench):
     check_equal(list(latency), ["Produce", "Fetch", "Metadata", "Journal write"], "what is measured")
     for what in ("Produce", "Journal write"):
         times = [seconds(text) for text in latency[what]]
-        check(
-            len(times) == 3 and 0 < times[0] <= times[1] <= times[2] < 10, f"p50, p95, p99 of {what}: {latency[what]}"
-        )
+        check(len(times) == 3 and 0 < times[0] <= times[1] <= times[2] < 10, f"p50, p95, p99 of {what}: {latency[what]}")
     check(page.value("Chart.getChart(document.querySelector('canvas')).scales.y.max") > 1024, "the chart")
     page.until("/Logs[1-9][0-9.]* .iB/.test(document.querySelector('[aria-label=Disk]').textContent)")
     with bench.node.connect() as c:
         c.api_versions()
         page.click("Connections")
-        page.rows(
-            "Connections",
-            lambda rows: ["outside", "ANONYMOUS", "{}:{}".format(*c.socket.getsockname()), "1"]
-            in [row[:4] for row in rows],
-        )
+        page.rows("Connections", lambda rows: ["outside", "ANONYMOUS", "{}:{}".format(*c.socket.getsockname()), "1"] in [row[:4] for row in rows])
         page.go("security", tab="traffic")
         page.rows("Traffic by client", lambda rows: ["ANONYMOUS", "outside", "1"] in [row[:3] for row in rows])
 
@@ -264,9 +246,7 @@ def restarts_are_shown_and_said(bench):
         check_equal(row[1:], ["reader_keeper", "exitedout of <i>memory</i>restart in 250 ms"], "who and why")
     check(re.fullmatch(r"\d\d:\d\d:\d\d\.\d{3}", newest[0]), f"a time of today: {newest[0]}")
     days = [time.strftime("%Y-%m-%d", time.localtime(time.time() - 3 * 86400 - late)) for late in (0, 60)]
-    check(
-        re.fullmatch(rf"({'|'.join(days)}) \d\d:\d\d:\d\d\.\d{{3}}", oldest[0]), f"a time three days ago: {oldest[0]}"
-    )
+    check(re.fullmatch(rf"({'|'.join(days)}) \d\d:\d\d:\d\d\.\d{{3}}", oldest[0]), f"a time three days ago: {oldest[0]}")
     page.shows("waiting to be restarted", ".tree")
     page.shows("reader_keeper exited", "#announcement[aria-live=polite]")
     page.value("window.fetch = window.realFetch")
@@ -281,19 +261,12 @@ def the_cluster_is_shown(bench):
         made.create_topic("spread", 3, 3)
         page = bench.open(port)
         brokers = page.rows("Brokers", lambda rows: sum(int(row[4]) for row in rows) == 3)
-        check_equal(
-            [row[:3] for row in brokers],
-            [["1 (this node)", "alive", "r1"], ["2", "alive", "r2"], ["3", "alive", "r3"]],
-            "brokers",
-        )
+        check_equal([row[:3] for row in brokers], [["1 (this node)", "alive", "r1"], ["2", "alive", "r2"], ["3", "alive", "r3"]], "brokers")
         page.rows("Metadata quorum", lambda rows: sorted(row[1] for row in rows) == ["leader", "voter", "voter"])
         for partition in range(3):
             console_api.produce(made, "spread", ["x"] * 10, partition)
         page.go("topic", name="spread", tab="partitions").tile("Records, at most", "30")
-        page.rows(
-            "Partitions",
-            lambda rows: [(row[2].count("lag 0"), f"{row[1]}: leader" in row[2]) for row in rows] == [(2, True)] * 3,
-        )
+        page.rows("Partitions", lambda rows: [(row[2].count("lag 0"), f"{row[1]}: leader" in row[2]) for row in rows] == [(2, True)] * 3)
         made.member(2).kill()
         page.rows("Partitions", lambda rows: all("2: down" in row[2] for row in rows))
         page.go("overview").rows("Brokers", lambda rows: (rows[1][1], rows[1][6]) == ("down", "3"))
@@ -329,9 +302,7 @@ def a_thousand_topics_and_long_names(bench):
             page.shows(f"{action} requested", "#toast")
             page.tile("State", state)
         page.tile("restart.epoch", "1")
-        page.go("topology").until(
-            "/actor refund-filter: running[^,]*, [1-9]/.test(document.querySelector('.graph').textContent)"
-        )
+        page.go("topology").until("/actor refund-filter: running[^,]*, [1-9]/.test(document.querySelector('.graph').textContent)")
         for number, (name, query, text) in enumerate(shop.PAGES):
             page.go(name, **query).shows(text)
             page.until("!document.querySelector('.problem')")
@@ -347,10 +318,7 @@ def a_keyboard_is_enough(bench):
     while "orders" not in seen and len(seen) < 60:
         page.key("Tab", 9)
         seen.append(page.value("(e => e.name || e.textContent)(document.activeElement)"))
-        check(
-            page.value("parseFloat(getComputedStyle(document.activeElement).outlineWidth) >= 2"),
-            f"the focus on {seen[-1]} cannot be seen",
-        )
+        check(page.value("parseFloat(getComputedStyle(document.activeElement).outlineWidth) >= 2"), f"the focus on {seen[-1]} cannot be seen")
     check_equal(seen[0], "Skip to the content", "the first stop")
     check({"Topology", "Create topic", "filter", "Size", "orders"} <= set(seen), f"stops: {seen}")
     page.shows(bench.node.create_topic("added-above"))
@@ -371,43 +339,21 @@ def a_keyboard_is_enough(bench):
 @cases.case
 def a_screen_reader_finds_its_way(bench):
     roles = set()
-    for name, query, regions in (
-        ("overview", {}, ["Throughput", "Brokers"]),
-        ("node", {"name": 1}, ["Latency", "Disk"]),
-        ("node", {"name": 1, "tab": "connections"}, ["Connections"]),
-        ("topics", {}, ["All topics"]),
-        ("topology", {}, ["Data flow", "Supervision"]),
-        ("topic", {"name": "orders"}, ["Records"]),
-    ):
+    for name, query, regions in (("overview", {}, ["Throughput", "Brokers"]), ("node", {"name": 1}, ["Latency", "Disk"]),
+                                 ("node", {"name": 1, "tab": "connections"}, ["Connections"]), ("topics", {}, ["All topics"]),
+                                 ("topology", {}, ["Data flow", "Supervision"]), ("topic", {"name": "orders"}, ["Records"])):
         page = bench.page.go(name, **query)
         page.shows(regions[-1])
         nodes = page.call("Accessibility.getFullAXTree")["nodes"]
         named = [(n["role"]["value"], n.get("name", {}).get("value", "")) for n in nodes if not n.get("ignored")]
         roles |= {role for role, _ in named}
-        check(
-            all((role, title) in named for title in regions for role in ("heading", "region")), f"the regions of {name}"
-        )
-        nameless = {role for role, text in named if not text} & {
-            "button",
-            "combobox",
-            "searchbox",
-            "spinbutton",
-            "checkbox",
-            "link",
-            "image",
-        }
+        check(all((role, title) in named for title in regions for role in ("heading", "region")), f"the regions of {name}")
+        nameless = {role for role, text in named if not text} & {"button", "combobox", "searchbox", "spinbutton", "checkbox", "link", "image"}
         check_equal(nameless, set(), "controls without a name")
         levels = page.value("[...document.querySelectorAll('h1,h2,h3')].map(h => +h.tagName[1])")
         check(levels[0] == 1 and all(b - a <= 1 for a, b in zip(levels, levels[1:])), f"levels of headings: {levels}")
-    check(
-        {"banner", "main", "contentinfo", "heading", "table", "status", "columnheader", "rowheader"} <= roles,
-        f"roles: {roles}",
-    )
-    check_equal(
-        page.value("[...document.querySelectorAll('[aria-current=true]')].map(a => a.text)"),
-        ["Topics", "Records"],
-        "the current page",
-    )
+    check({"banner", "main", "contentinfo", "heading", "table", "status", "columnheader", "rowheader"} <= roles, f"roles: {roles}")
+    check_equal(page.value("[...document.querySelectorAll('[aria-current=true]')].map(a => a.text)"), ["Topics", "Records"], "the current page")
     check_equal(page.value("document.documentElement.lang"), "en", "language")
 
 
@@ -419,17 +365,12 @@ def light_dark_small_and_calm(bench):
 @cases.case
 def a_login_enables_what_the_acls_allow(bench):
     port = process.free_port()
-    with secure_node.SecureNode(
-        admin_listener=f"127.0.0.1:{port},insecure", authorizer_enable="true", super_users="User:ANONYMOUS"
-    ) as one:
+    with secure_node.SecureNode(admin_listener=f"127.0.0.1:{port},insecure", authorizer_enable="true", super_users="User:ANONYMOUS") as one:
         one.allow(secure_node.USER, secure_node.READ, secure_node.TOPIC, one.create_topic("mine"))
         one.create_topic("theirs")
         page = bench.open(port).go("topics")
         page.shows("read-onlyLog in", "#who")
-        check(
-            page.value("document.querySelector('.page-title button').disabled"),
-            "an anonymous user is offered Create topic",
-        )
+        check(page.value("document.querySelector('.page-title button').disabled"), "an anonymous user is offered Create topic")
         page.go("security", tab="acls").rows("ACLs", lambda rows: rows[0][0] == "User:alice" and "mine" in rows[0])
         page.call("Page.navigate", url=f"http://{secure_node.USER}:{secure_node.PASSWORD}@127.0.0.1:{port}/login")
         page.shows("needs Describe on the cluster")
@@ -463,10 +404,7 @@ def a_tiered_topic_shows_its_uploads_and_their_errors(bench):
             brokers.offload("history", partition=partition)
         page = bench.open(brokers.members[0].admin_port).go("topic", name="history", tab="tiering")
         end = str(tiered.RECORDS)
-        page.rows(
-            "Object store",
-            lambda rows: [(*row[1:3], int(row[3]) > 0, *row[4:6]) for row in rows] == [("ok", "0", True, end, end)] * 3,
-        )
+        page.rows("Object store", lambda rows: [(*row[1:3], int(row[3]) > 0, *row[4:6]) for row in rows] == [("ok", "0", True, end, end)] * 3)
         page.tile("Remote size", f"{brokers.metric('troupe_tier_remote_bytes') / 2**20:.1f} MiB")
         page.shows("Largest upload lag: 0 ms")
         check_nothing_is_clipped(page)
@@ -497,11 +435,7 @@ def links_show_their_progress_and_problems(bench):
         check_nothing_is_clipped(page)
         page.screenshot("links")
         page.click("old")
-        page.rows(
-            "Mirrors",
-            lambda rows: [row[:2] for row in rows] == [["orders", "conflict"], ["payments", "mirroring"]]
-            and rows[1][3] == "0",
-        )
+        page.rows("Mirrors", lambda rows: [row[:2] for row in rows] == [["orders", "conflict"], ["payments", "mirroring"]] and rows[1][3] == "0")
         page.rows("Groups", lambda rows: rows == [[f"linked {MARKUP}", "synced", "Now", "1", "0", "Yes"]])
         page.shows("orders: a topic of that name exists here already", ".problem")
         check_equal(page.value("document.querySelectorAll('main img').length"), 0, "images")
@@ -527,24 +461,11 @@ def schemas_are_listed_compared_and_decode_records(bench):
         broker.register("money", schema_samples.MONEY)
         for fields in ([], [{"name": "note", "type": "string", "default": "", "doc": MARKUP}]):
             broker.register("orders-value", schema_samples.order(*fields), "-r", "shop.Money=money")
-        broker.register(
-            MARKUP,
-            f'syntax = "proto3";\nmessage Click {{ string url = 1 [json_name = "{MARKUP}"]; }}\n',
-            suffix=".proto",
-        )
-        broker.produce_json(
-            "orders",
-            [{**schema_samples.an_order(i), "note": MARKUP} for i in (1, 2, 2**53 + 1)],
-            "--schema",
-            "orders-value",
-        )
+        broker.register(MARKUP, f'syntax = "proto3";\nmessage Click {{ string url = 1 [json_name = "{MARKUP}"]; }}\n', suffix=".proto")
+        broker.produce_json("orders", [{**schema_samples.an_order(i), "note": MARKUP} for i in (1, 2, 2**53 + 1)], "--schema", "orders-value")
         console_api.produce(broker, "orders", ["\0\0\0\x7f\x7fan unknown id"])
         page = bench.open(broker.admin_port).go("schemas")
-        check_equal(
-            page.rows("Subjects"),
-            [[MARKUP, "Protobuf", "1", "4"], ["money", "Avro", "1", "1"], ["orders-value", "Avro", "2", "3"]],
-            "subjects",
-        )
+        check_equal(page.rows("Subjects"), [[MARKUP, "Protobuf", "1", "4"], ["money", "Avro", "1", "1"], ["orders-value", "Avro", "2", "3"]], "subjects")
         page.screenshot("subjects")
         page.click(MARKUP)
         page.shows("<img src=x", "pre")
@@ -573,23 +494,13 @@ def schemas_are_listed_compared_and_decode_records(bench):
 
 @cases.case
 def an_entity_is_asked_and_its_state_is_paged(bench):
-    app = application.Application(
-        process.workdir("entities"), pathlib.Path(node.BINARY).parent / "examples/transfers", 1, peers=False
-    )
+    app = application.Application(process.workdir("entities"), pathlib.Path(node.BINARY).parent / "examples/transfers", 1, peers=False)
     port = app.fresh_port()
     app.members[0].admin = f"127.0.0.1:{port}"
     app.write()
     with app:
         app.apply('[[topic]]\nname = "in"\npartitions = 2\n[[actor]]\nname = "a"\ntype = "account"\ninputs = ["in"]\n')
-        app.command(
-            "produce",
-            "in",
-            "-k",
-            ":",
-            "--header",
-            "troupe.type=deposit",
-            lines=[f'k{i:03}:{{"amount": 1}}' for i in range(150)],
-        )
+        app.command("produce", "in", "-k", ":", "--header", "troupe.type=deposit", lines=[f'k{i:03}:{{"amount": 1}}' for i in range(150)])
         app.await_actor("a", "all deposits")
         page = bench.open(port).go("actor", name="a")
         page.submit()
@@ -608,19 +519,13 @@ def an_entity_is_asked_and_its_state_is_paged(bench):
 @cases.case
 def windows_are_charted_as_they_close(bench):
     def send(minutes):
-        rows = [
-            {"at": 1769860800000 + minute * 60000, "path": path, "bytes": 10}
-            for minute in minutes
-            for n, path in enumerate(["/", "/cart", MARKUP])
-            for _ in range(1 + minute * (n + 1) % 7)
-        ]
+        rows = [{"at": 1769860800000 + minute * 60000, "path": path, "bytes": 10}
+                for minute in minutes for n, path in enumerate(["/", "/cart", MARKUP]) for _ in range(1 + minute * (n + 1) % 7)]
         bench.node.produce("hits", map(json.dumps, rows))
 
     file = bench.node.folder / "windows.toml"
-    file.write_text(
-        '[[topic]]\nname = "hits"\n[[topic]]\nname = "per-minute"\n[[actor]]\nname = "traffic"\ntype = "aggregate"\ninputs = ["hits"]\n'
-        'outputs = ["per-minute"]\noptions = { by = "path", time = "at", window = "1min", grace = "0s", idle = "1h", sum = ["bytes"] }\n'
-    )
+    file.write_text('[[topic]]\nname = "hits"\n[[topic]]\nname = "per-minute"\n[[actor]]\nname = "traffic"\ntype = "aggregate"\ninputs = ["hits"]\n'
+                    'outputs = ["per-minute"]\noptions = { by = "path", time = "at", window = "1min", grace = "0s", idle = "1h", sum = ["bytes"] }\n')
     bench.node.run("apply", file)
     page = bench.open(bench.admin).go("actor", name="traffic")
     page.shows("No window has closed yet")
@@ -644,9 +549,7 @@ def a_coloured_log_line_is_text(bench):
     bench.open(bench.admin).go("topic", name="coloured").shows("ERROR payment failed")
 
 
-cases.cases += (
-    change_cases.cases.cases + search_cases.cases.cases + failure_cases.cases.cases + web_shop_cases.cases.cases
-)
+cases.cases += change_cases.cases.cases + search_cases.cases.cases + failure_cases.cases.cases + web_shop_cases.cases.cases
 cases.cases += exactness_cases.cases.cases + access_cases.cases.cases
 cases.cases += confirmation_cases.cases.cases + count_cases.cases.cases
 
