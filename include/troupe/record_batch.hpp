@@ -49,8 +49,8 @@ public:
   /// The range of offsets that it covers: [first_offset, next_offset). Some may have no record: deleted by compaction.
   offset first_offset() const noexcept;
   offset next_offset() const noexcept;
-  /// Of the last record: kept together with next_offset(), it lets who goes on there later learn whether that record is
-  /// still the same (start_point::at).
+  /// The leader epoch of all its records. A consumer that resumes with it and next_offset() learns whether they are
+  /// still in the log (start_point::at).
   leader_epoch last_epoch() const noexcept;
   std::size_t record_count() const noexcept;
   bool empty() const noexcept { return record_count() == 0; }
@@ -124,6 +124,8 @@ struct partition_notice {
   offset from = no_offset;
   offset next = no_offset;
   error why{}; ///< of `stopped`: offset_out_of_range, checksum_mismatch, ...
+  /// For start_point::at(next, last_epoch). The record before `next` has this epoch or an earlier one.
+  leader_epoch last_epoch = no_leader_epoch;
 };
 
 } // namespace troupe::client

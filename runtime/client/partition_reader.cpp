@@ -242,6 +242,7 @@ void partition_reader::take(offset_answer answer, std::int64_t now_ms) {
     return;
   }
   calm();
+  last_epoch_ = answer.epoch;
   if (std::exchange(is_reset_, false)) {
     notice(partition_notice::kind::reset, position_, answer.found);
     told_end_ = false;
@@ -249,7 +250,6 @@ void partition_reader::take(offset_answer answer, std::int64_t now_ms) {
     handed_ = answer.found;
   }
   position_ = answer.found;
-  last_epoch_ = answer.epoch;
   state_ = state::reading;
 }
 
@@ -290,10 +290,10 @@ void partition_reader::accept(fetch_answer answer, std::int64_t now_ms) {
                              std::move(answer.aborted));
   auto before = position_;
   for (auto& batch : opened.batches) {
+    last_epoch_ = batch.last_epoch();
     if (batch.first_offset() > position_)
       notice(partition_notice::kind::gap, position_, batch.first_offset());
     position_ = batch.next_offset();
-    last_epoch_ = batch.last_epoch();
     told_end_ = false;
     if (batch.empty())
       continue;
@@ -381,7 +381,7 @@ void partition_reader::tell_end() {
 }
 
 void partition_reader::notice(partition_notice::kind what, offset from, offset next, error why) {
-  items_.emplace_back(partition_notice{what, topic_, partition_, from, next, std::move(why)});
+  items_.emplace_back(partition_notice{what, topic_, partition_, from, next, std::move(why), last_epoch_});
 }
 
 reader_item partition_reader::take_item() {

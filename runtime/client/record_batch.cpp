@@ -132,7 +132,7 @@ opened_batches open_batches(const std::string& topic, partition_id partition, of
     for (auto batch = batches.next(); batch; batch = batches.next()) {
       if (batch->next_offset() <= from)
         continue;
-      if (!open || open->next != batch->base_offset())
+      if (!open || open->next != batch->base_offset() || open->last_epoch != batch->partition_leader_epoch())
         begin_at(std::max(from, batch->base_offset()));
       if (auto added = add_batch(*open, *batch, from, check_crcs, budget, filter); !added) {
         finish();

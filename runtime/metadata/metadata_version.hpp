@@ -47,6 +47,8 @@ enum class metadata_level : std::int16_t {
   rolled_files = 16,           ///< a file_sink has options.directory or options.url
   named_causes = 16,           ///< outputs, stored timers and calls name their cause, and actors have causes
   single_letters = 16,         ///< a replay's progress may name one dead letter
+  stream_epochs = 16,          ///< the ids of server-sent events have leader epochs
+  response_letters = 16,       ///< the dead letter of an http actor's response is that response as a record
   latest = 16,
 };
 

@@ -21,9 +21,9 @@ client::producer_options output_writer::suitable(client::producer_options option
   return options;
 }
 
-output_writer output_writer::for_independent_writes(caf::event_based_actor* self) {
+output_writer output_writer::for_independent_writes(caf::event_based_actor* self, std::size_t window_bytes) {
   output_writer writer{self};
-  writer.window_bytes_ = 64 * limits::mib; // with the chunks' frames, less than a suitable() producer admits
+  writer.window_bytes_ = window_bytes;
   writer.window_chunks_ = 65'536;
   return writer;
 }

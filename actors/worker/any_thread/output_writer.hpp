@@ -23,8 +23,10 @@ public:
   /// `self` passes its delivery reports to on_report().
   explicit output_writer(caf::event_based_actor* self) : self_(self) {}
   /// For writes that do not depend on each other. Its window is so wide that those which wait for an offline partition
-  /// do not hold up the others.
-  static output_writer for_independent_writes(caf::event_based_actor* self);
+  /// do not hold up the others. With the chunks' frames, it must be less than the 512 MiB that a suitable() producer
+  /// admits.
+  static output_writer for_independent_writes(caf::event_based_actor* self,
+                                              std::size_t window_bytes = 64 * limits::mib);
 
   void write(const client::producer_actor& to, const std::string& topic, std::vector<client::new_record> records,
              const observer& observe = {});
