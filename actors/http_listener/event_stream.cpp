@@ -45,7 +45,7 @@ std::string event_stream::next(stream_reader* from, bool is_shared, std::size_t 
 
 /// Null at the end of the window.
 event_lines event_stream::next_event(stream_reader& from, bool is_shared) {
-  while (item_ < from.end_item() && !is_beyond_stop(from)) {
+  while (item_ < from.end_item() && !needs_own_reader(from)) {
     if (auto lines = next_record_event(from, is_shared))
       return lines;
     const auto& item = from.item(item_);
@@ -56,10 +56,10 @@ event_lines event_stream::next_event(stream_reader& from, bool is_shared) {
       return named_event("stopped", {{"partition", partition}, {"error", item.error}});
     }
     const auto before = position_.at(item.partition);
-    if (item.what == window_item::kind::rewind)
-      position_.set(item.partition, std::min(before, item.next));
-    else
-      position_.advance(item.partition, item.next);
+    if (item.what != window_item::kind::rewind)
+      position_.advance(item.partition, item.after());
+    else if (item.next < before)
+      position_.set(item.partition, item.after());
     if (item.what != window_item::kind::records && position_.at(item.partition) != before)
       return named_event("reset", {{"partition", partition}, {"from", before.value()}, {"to", item.next.value()}});
   }
@@ -77,28 +77,25 @@ event_lines event_stream::next_record_event(stream_reader& from, bool is_shared)
   event_lines lines;
   for (auto& record = *record_; !lines && record != item.records.end(); ++record, ++record_index_)
     if (record->offset >= wanted && (!key_ || record->key == *key_)) {
-      position_.set(item.partition, record->offset + 1);
+      position_.set(item.partition, {record->offset + 1, item.epoch});
       lines = from.event_of(item_, record_index_, *record, is_shared);
     }
   return lines;
 }
 
 bool event_stream::try_to_pass(const window_item& item, const std::unordered_set<std::string_view>& keys) {
-  if (item.what != window_item::kind::records)
+  if (item.what != window_item::kind::records || item.disagrees_with(position_))
     return false;
   const auto has_new_records = !item.records.empty() && item.next > position_.at(item.partition);
   if (has_new_records && (!key_ || keys.contains(*key_)))
     return false;
-  position_.advance(item.partition, item.next);
+  position_.advance(item.partition, item.after());
   start_at(item_ + 1);
   return true;
 }
 
-bool event_stream::is_beyond_stop(const stream_reader& from) const {
-  if (item_ == from.end_item())
-    return false;
-  const auto& item = from.item(item_);
-  return item.what == window_item::kind::stop && position_.at(item.partition) > item.next;
+bool event_stream::needs_own_reader(const stream_reader& from) const {
+  return item_ < from.end_item() && from.item(item_).disagrees_with(position_);
 }
 
 void event_stream::abort() {
@@ -110,7 +107,7 @@ void event_stream::begin_event(event_lines lines, std::size_t max_bytes) {
   const auto has_id_last = style_ == event_style::event_source && lines->size() > max_bytes;
   auto& id_line = has_id_last ? unsent_.after : unsent_.before;
   id_line = "id: ";
-  append_event_id(position_, id_line);
+  append_event_id(position_, id_line, ids_);
   id_line += '\n';
   unsent_.after += '\n';
   unsent_.lines = std::move(lines);

@@ -19,8 +19,8 @@ enum class event_style : std::uint8_t {
 class event_stream {
 public:
   /// With a `key`, only the records with that key are sent.
-  event_stream(stream_position start, std::optional<std::string> key, event_style style)
-      : position_(std::move(start)), key_(std::move(key)), style_(style) {}
+  event_stream(stream_position start, std::optional<std::string> key, event_style style, id_format ids)
+      : position_(std::move(start)), key_(std::move(key)), style_(style), ids_(ids) {}
 
   /// After the last event that has been begun.
   const stream_position& position() const noexcept { return position_; }
@@ -38,8 +38,8 @@ public:
   /// The next piece starts with the position, as the first one does.
   void send_position() noexcept { owes_position_ = true; }
 
-  /// The next item stops the reader before this stream's position, so the stream needs another reader.
-  bool is_beyond_stop(const stream_reader& from) const;
+  /// The reader's next item disagrees with this stream's position.
+  bool needs_own_reader(const stream_reader& from) const;
   /// The event that has been begun and not sent completely; null if there is none.
   const event_lines& unsent_event() const noexcept { return unsent_.lines; }
 
@@ -67,6 +67,7 @@ private:
   stream_position position_;
   std::optional<std::string> key_;
   event_style style_;
+  id_format ids_;
   std::uint64_t item_ = 0;
   std::optional<client::record_batch::iterator> record_; ///< the next one within that item
   std::size_t record_index_ = 0;

@@ -8,6 +8,7 @@
 #include "runtime/base/list_offset.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/wire/list_offsets.hpp"
 
 namespace troupe::http_listener {
@@ -21,9 +22,11 @@ std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const str
                                      const stream_position& position) {
   const auto& topic = source.name;
   client::consumer_options options;
-  for (std::size_t i = 0; i < position.offsets.size(); ++i)
+  for (std::size_t i = 0; i < position.points.size(); ++i) {
+    const auto [next, epoch] = position.points[i];
     options.assignments.push_back(
-        {topic, partition_id{static_cast<std::int32_t>(i)}, client::start_point::at(offset{position.offsets[i]})});
+        {topic, partition_id{static_cast<std::int32_t>(i)}, client::start_point::at(next, epoch)});
+  }
   // Partitions that are newer than the position start at 0, so that a loss of their first records is reported too.
   options.assignments.push_back({topic, client::all_partitions, client::start_point::at(offset{0})});
   options.isolation = client::isolation_level::read_committed;
@@ -88,12 +91,15 @@ void respond_with_stream(route_context& context, const route_call& call, const s
     return start_consumer(self, *source, id, from);
   };
   auto is_allowed = [&context, source, client = call.client] { return may_continue(context, *source, client); };
+  const auto has_epochs = context.image->level() >= metadata::metadata_level::stream_epochs;
+  const auto ids = has_epochs ? id_format::offsets_and_epochs : id_format::offsets;
   const auto handle = std::make_shared<stream_handle>(context.streams, stream_request{.source = source->id,
                                                                                       .position = std::move(position),
                                                                                       .key = call.parameter("key"),
                                                                                       .style = style_for(call.request),
                                                                                       .open = open,
-                                                                                      .is_allowed = is_allowed});
+                                                                                      .is_allowed = is_allowed,
+                                                                                      .ids = ids});
   auto next = [handle] {
     const auto hub = handle->hub.lock();
     return hub ? hub->next(handle->id) : std::string{};
@@ -153,7 +159,8 @@ private:
     else
       for (const auto& topic : response->topics)
         for (const auto& partition : topic.partitions)
-          found_.at(static_cast<std::size_t>(partition.partition_index)) = partition.offset;
+          found_.at(static_cast<std::size_t>(partition.partition_index)) = {offset{partition.offset},
+                                                                            leader_epoch{partition.leader_epoch}};
     if (--pending_ > 0)
       return;
     if (problem_ != errc::none)
@@ -162,8 +169,11 @@ private:
       ends_ = found_;
       return request();
     }
-    for (std::size_t i = 0; i < ends_.size(); ++i)
-      found_[i] = std::min(ends_[i], start_within(found_[i], ends_[i]));
+    for (std::size_t i = 0; i < ends_.size(); ++i) {
+      const auto [end, epoch] = ends_[i]; // no record before the end has a later epoch
+      const offset start{start_within(found_[i].next.value(), end.value())};
+      found_[i] = {std::min(end, start), epoch};
+    }
     respond_with_stream(context_, call_, source_, {source_->topic, std::move(found_)});
   }
 
@@ -185,8 +195,8 @@ private:
   route_call call_;
   std::shared_ptr<stream_source> source_;
   admin_requests::start_point start_;
-  std::vector<std::int64_t> found_;
-  std::vector<std::int64_t> ends_;
+  std::vector<partition_point> found_;
+  std::vector<partition_point> ends_;
   std::int64_t deadline_ms_;
   std::size_t pending_ = 0;
   error problem_;
@@ -219,7 +229,7 @@ void follow_topic(route_context& context, route_call call) {
   const auto position = parse_event_id(from);
   if (position && position->topic != topic->id)
     return call.respond(admin::refusal(410, "the event id is of another topic, or of a deleted one with this name"));
-  if (position && position->offsets.size() <= topic->partitions.size())
+  if (position && position->points.size() <= topic->partitions.size())
     return respond_with_stream(context, call, source, *position);
   if (position || !last_id.empty())
     return call.respond(admin::refusal(400, "'" + from + "' is not the id of an event of this topic"));

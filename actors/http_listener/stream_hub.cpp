@@ -40,7 +40,7 @@ stream_hub::stream_id stream_hub::add(stream_request request) {
   const auto id = ++last_id_;
   stream added{.id = id,
                .source = request.source,
-               .events = {std::move(request.position), std::move(request.key), request.style},
+               .events = {std::move(request.position), std::move(request.key), request.style, request.ids},
                .open = std::move(request.open),
                .is_allowed = std::move(request.is_allowed),
                .wait_max_bytes = join_max_bytes};
@@ -65,7 +65,7 @@ std::string stream_hub::next(stream_id id) {
   auto piece = one.events.next(reader, reader != nullptr && one.from->streams.size() > 1, piece_max_bytes());
   if (one.events.is_ending()) {
     detach(one);
-  } else if (reader != nullptr && one.events.is_beyond_stop(*reader)) {
+  } else if (reader != nullptr && one.events.needs_own_reader(*reader)) {
     one.wait_max_bytes = 0;
     detach(one);
     one.is_queued = true;

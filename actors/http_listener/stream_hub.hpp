@@ -6,7 +6,7 @@
 //   wait for the next round, which starts one reader for all that are close to each other.
 // - A reader fetches as fast as its fastest stream reads. A stream that falls out of the window keeps only its
 //   position, and looks for a reader again when its client asks for more.
-// - A stream leaves a reader that does not catch up with it.
+// - A stream leaves a reader that does not catch up with it, or whose leader epochs disagree with its own.
 // - When memory is short, the streams that lag are detached, beginning with those whose clients have stalled.
 #pragma once
 
@@ -26,6 +26,7 @@ struct stream_request {
   /// Starts a consumer that calls stream_hub::deliver() later, and runs until the result is destroyed.
   std::function<std::shared_ptr<void>(consumer_id, const stream_position&)> open;
   std::function<bool()> is_allowed; ///< once it is false, the stream ends
+  id_format ids = id_format::offsets_and_epochs;
 };
 
 class stream_hub {

@@ -2,6 +2,7 @@
 
 #include "actors/http_listener/record_text.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace troupe::http_listener {
@@ -17,10 +18,24 @@ std::size_t record_bytes_of(const window_item& item) { return sizeof item + item
 
 void move_past(const window_item& item, stream_position& position) {
   if (item.what != window_item::kind::stop)
-    position.set(item.partition, item.next);
+    position.set(item.partition, item.after());
 }
 
 } // namespace
+
+bool window_item::disagrees_with(const stream_position& stream) const noexcept {
+  const auto own = stream.point(partition);
+  switch (what) {
+  case kind::records:
+  case kind::skip:
+    return before.next < own.next && own.precedes_epoch(epoch);
+  case kind::rewind: // the stream may have its records from after the loss
+    return own.next > next && own.epoch > before.epoch;
+  case kind::stop:
+    return own.next > next;
+  }
+  return false;
+}
 
 bool stream_reader::take(client::record_batch records, std::function<void()> acknowledge, std::int64_t round) {
   if (!consumer_)
@@ -28,7 +43,8 @@ bool stream_reader::take(client::record_batch records, std::function<void()> ack
   acknowledge_ = std::move(acknowledge);
   const auto partition = records.partition();
   const auto next = records.next_offset();
-  append({.partition = partition, .next = next, .records = std::move(records), .round = round});
+  const auto epoch = records.last_epoch();
+  append({.partition = partition, .next = next, .epoch = epoch, .records = std::move(records), .round = round});
   return true;
 }
 
@@ -36,7 +52,7 @@ bool stream_reader::take(const client::partition_notice& notice, std::int64_t ro
   using notice_kind = client::partition_notice::kind;
   if (!consumer_)
     return false;
-  window_item item{.partition = notice.partition, .next = notice.next, .round = round};
+  window_item item{.partition = notice.partition, .next = notice.next, .epoch = notice.last_epoch, .round = round};
   switch (notice.what) {
   case notice_kind::end_of_partition:
     at_end_.insert(notice.partition);
@@ -80,7 +96,8 @@ void stream_reader::close_consumer() {
 }
 
 void stream_reader::append(window_item item) {
-  if (item.next > position_.at(item.partition))
+  item.before = position_.point(item.partition);
+  if (item.next > item.before.next)
     moved_.insert(item.partition);
   move_past(item, position_);
   record_bytes_ += record_bytes_of(item);
@@ -135,7 +152,10 @@ event_lines stream_reader::event_of(std::uint64_t number, std::size_t index, con
 }
 
 bool stream_reader::covers(const stream_position& wanted) const noexcept {
-  return !has_stopped_ && offsets_ahead(entry_position_, wanted) == 0;
+  if (has_stopped_ || !leads_to(entry_position_, wanted))
+    return false;
+  const auto entry = window_.begin() + static_cast<std::ptrdiff_t>(entry_item_ - first_item_);
+  return std::none_of(entry, window_.end(), [&](const window_item& item) { return item.disagrees_with(wanted); });
 }
 
 } // namespace troupe::http_listener

@@ -31,11 +31,18 @@ struct window_item {
   kind what = kind::records;
   partition_id partition;
   offset next;
+  leader_epoch epoch = no_leader_epoch; ///< as in partition_point
+  partition_point before{};             ///< where the reader was
   client::record_batch records{};
   std::string error{};               ///< of a stop
   std::vector<event_lines> events{}; ///< by the record's index, as far as they are kept
   std::size_t event_bytes = 0;       ///< of `events`
   std::int64_t round = 0;            ///< of the hub, when it arrived
+
+  partition_point after() const noexcept { return {next, epoch}; }
+  /// Whether the item suggests that the reader and a stream at this position have read different logs. Only a consumer
+  /// that starts at the stream's own position learns from the leader where they diverge.
+  bool disagrees_with(const stream_position& stream) const noexcept;
 };
 
 class stream_reader {

@@ -47,8 +47,17 @@ CAF_TEST(text cannot forge an event or a member) {
 }
 
 CAF_TEST(event ids are read back and nothing else is one) {
-  CAF_CHECK(parse_event_id(zero_topic + ".0.17") == stream_position{{}, {0, 17}});
-  for (const auto* rest : {"", ".", ".1.", ".-1", ".1x", ". 1", ".99999999999999999999"})
+  CAF_CHECK(parse_event_id(zero_topic + ".0.17") == stream_position{{}, {{offset{0}}, {offset{17}}}});
+  const stream_position with_epoch{{}, {{offset{5}, leader_epoch{3}}, {offset{17}}}};
+  CAF_CHECK(parse_event_id(zero_topic + ".5-3.17") == with_epoch);
+  for (const auto& [format, rest] :
+       {std::pair{id_format::offsets_and_epochs, ".5-3.17"}, {id_format::offsets, ".5.17"}}) {
+    std::string id;
+    append_event_id(with_epoch, id, format);
+    CAF_CHECK_EQUAL(id, zero_topic + rest);
+  }
+  for (const auto* rest :
+       {"", ".", ".1.", ".-1", ".1-", ".1--1", ".1-2-3", ".1-9999999999", ".1x", ". 1", ".99999999999999999999"})
     CAF_CHECK(!parse_event_id(zero_topic + rest));
   CAF_CHECK(!parse_event_id("") && !parse_event_id("1.5"));
 }

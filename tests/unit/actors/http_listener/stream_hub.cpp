@@ -160,6 +160,73 @@ CAF_TEST(a truncation by leader epochs is a reset at once) {
   CAF_CHECK(late.records == 0 && late.rewinds == 0);
 }
 
+CAF_TEST(a resumed stream gets the records that have replaced its own whichever reader it finds) {
+  // Another stream is behind the loss, within the lost records, at the same offset, or beyond it.
+  for (const std::int64_t other_at : {0, 95, 100, 110}) {
+    world all;
+    all.topic = {.ends = {100, 0}, .epoch_starts = {{1, 0}}};
+    auto& one = all.subscribe({0, 0});
+    all.run({&one}, 20);
+    CAF_REQUIRE(one.last_id.ends_with(".100-1.0"));
+    one.disconnect();
+    all.hub.balance();
+    all.topic.elect(5, 90);
+    all.topic.ends[0] = 110;
+    auto& other = all.subscribe({other_at, 0});
+    other.read();
+    one.connect(all.node);
+    all.run({&one, &other}, 40);
+    CAF_CHECK(one.rewinds == 1 && one.records == 120 && one.last_id.ends_with(".110-5.0"));
+    CAF_CHECK(other.rewinds == 0 && other.has_all());
+  }
+}
+
+CAF_TEST(a loss of records does not move a stream that has read their replacements) {
+  world all;
+  all.topic = {.ends = {110, 0}, .epoch_starts = {{1, 0}, {5, 90}}};
+  auto& old = all.clients.emplace_back(all.topic, model_offsets{100, 0});
+  auto& recent = all.clients.emplace_back(all.topic, model_offsets{105, 0});
+  old.last_id = topic_id{}.to_string() + ".100-1.0";
+  recent.last_id = topic_id{}.to_string() + ".105-5.0";
+  for (auto* one : {&old, &recent}) {
+    one->connect(all.node);
+    one->read();
+  }
+  all.run({&old, &recent}, 20);
+  CAF_CHECK(old.rewinds == 1 && old.records == 20);
+  CAF_CHECK(recent.rewinds == 0 && recent.records == 5);
+}
+
+CAF_TEST(an open stream that has fallen behind notices lost records) {
+  world all;
+  all.topic = {.ends = {10, 0}, .value_bytes = 10'000, .epoch_starts = {{1, 0}}};
+  auto& stalled = all.subscribe({0, 0});
+  all.run({&stalled}, 5);
+  all.hub.replace_consumers(1);
+  all.topic.elect(2, 6);
+  all.topic.ends[0] = 400;
+  auto& fast = all.subscribe({0, 0});
+  all.run({&fast});
+  all.run({&stalled});
+  CAF_CHECK(stalled.rewinds == 1 && stalled.records == 404);
+}
+
+CAF_TEST(streams that resume after a clean election share their readers and are not reset) {
+  world all;
+  all.topic = {.ends = {400, 0}, .value_bytes = 200, .epoch_starts = {{1, 0}, {2, 210}}};
+  client_list readers;
+  for (std::int64_t i = 0; i < 100; ++i) {
+    const auto at = 1 + (i * 37 + 200) % 399;
+    auto& one = *readers.emplace_back(&all.clients.emplace_back(all.topic, model_offsets{at, 0}));
+    one.last_id = topic_id{}.to_string() + '.' + std::to_string(at) + (at > 210 ? "-2.0" : "-1.0");
+    one.connect(all.node);
+  }
+  all.run(readers, 80);
+  CAF_CHECK(std::ranges::all_of(readers, [](const auto* one) { return one->has_all() && one->rewinds == 0; }));
+  CAF_CHECK_LESS(all.node.fetched_bytes, 2 * 400 * 230u);
+  CAF_CHECK_EQUAL(all.node.consumers.size(), 1u);
+}
+
 CAF_TEST(a denial stops the streams only if other consumers get it too) {
   world all;
   auto& one = all.subscribe({0, 0});

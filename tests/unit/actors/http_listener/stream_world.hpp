@@ -5,6 +5,8 @@
 #include "actors/http_listener/stream_hub.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/client/open_batches.hpp"
+#include "runtime/record/builder.hpp"
 
 #include <array>
 #include <stdexcept>
@@ -26,6 +28,29 @@ struct model_topic {
   model_offsets ends{};
   std::size_t value_bytes = 10;
   std::int64_t batch_records = 20;
+  /// Of partition 0: the first offset of each leader epoch. Empty: its records have none.
+  std::map<std::int32_t, std::int64_t> epoch_starts{};
+
+  leader_epoch epoch_at(std::size_t partition, std::int64_t at) const {
+    auto found = no_leader_epoch;
+    for (const auto& [epoch, start] : epoch_starts)
+      if (partition == 0 && start <= at)
+        found = leader_epoch{epoch};
+    return found;
+  }
+
+  /// Where the records of that epoch and earlier ones end.
+  std::int64_t end_of(std::size_t partition, leader_epoch epoch) const {
+    const auto later = epoch_starts.upper_bound(epoch.value());
+    return partition == 0 && later != epoch_starts.end() ? later->second : ends[partition];
+  }
+
+  /// A new leader continues partition 0 at that offset.
+  void elect(std::int32_t epoch, std::int64_t start) {
+    std::erase_if(epoch_starts, [start](const auto& one) { return one.second >= start; });
+    epoch_starts[epoch] = start;
+    ends[0] = start;
+  }
 
   static std::string key_at(std::int64_t at) { return at % 2 != 0 ? "odd" : "even"; }
 };
@@ -85,26 +110,38 @@ private:
       return;
     if (first == leader.corrupt_at)
       return hub.deliver(id, {notice_kind::stopped, "t", which, offset{first}, no_offset, {errc::corrupt, "a\n\nb"}});
+    const auto last_epoch = one.next.point(which).epoch;
+    if (const auto common = topic_.end_of(partition, last_epoch); last_epoch != no_leader_epoch && common < first) {
+      const auto epoch = topic_.epoch_at(partition, common - 1);
+      one.next.set(which, {offset{common}, epoch});
+      return hub.deliver(id, {notice_kind::truncated, "t", which, offset{first}, offset{common}, {}, epoch});
+    }
     if (first < topic_.starts[partition] || first > log_end) {
       const offset start{topic_.starts[partition]};
-      one.next.set(which, start);
+      one.next.set(which, {start});
       return hub.deliver(id, {notice_kind::reset, "t", which, offset{first}, start});
     }
     if (first == log_end) {
       if (!std::exchange(one.has_told_end[partition], true))
-        hub.deliver(id, {notice_kind::end_of_partition, "t", which, offset{first}, offset{first}});
+        hub.deliver(id, {notice_kind::end_of_partition, "t", which, offset{first}, offset{first}, {}, last_epoch});
       return;
     }
-    auto end = std::min(log_end, first + topic_.batch_records);
+    const auto epoch = topic_.epoch_at(partition, first);
+    auto end = std::min({log_end, first + topic_.batch_records, topic_.end_of(partition, epoch)});
     if (leader.corrupt_at > first)
       end = std::min(end, *leader.corrupt_at);
-    std::vector<client::new_record> records;
+    record::batch_options options;
+    options.base_offset = offset{first};
+    options.epoch = epoch;
+    record::batch_builder builder{options};
+    const std::string value(topic_.value_bytes, 'x');
     for (auto at = first; at < end; ++at)
-      records.push_back(client::make_record(model_topic::key_at(at), std::string(topic_.value_bytes, 'x')));
-    one.next.set(which, offset{end});
+      require_rule(builder.add(timestamp_ms{1}, model_topic::key_at(at), value, {}).has_value(),
+                   "a batch is too large");
+    one.next.set(which, {offset{end}, epoch});
     one.may_deliver = false;
     one.has_told_end[partition] = false;
-    auto batch = client::make_batch("t", which, offset{first}, records).value();
+    auto batch = client::open_batches("t", which, offset{first}, {builder.build()}, false).batches.at(0);
     fetched_bytes += batch.size_bytes();
     hub.deliver(id, std::move(batch), [&flag = one.may_deliver] { flag = true; });
   }
@@ -117,7 +154,7 @@ private:
 class model_client {
 public:
   model_client(const model_topic& topic, model_offsets start) : topic_(topic), wanted_(start) {
-    http_listener::append_event_id({{}, {start.begin(), start.end()}}, last_id);
+    http_listener::append_event_id({{}, {{offset{start[0]}}, {offset{start[1]}}}}, last_id);
   }
 
   std::uint64_t source = 1;
