@@ -328,11 +328,12 @@ private:
   result<void> start_producer() {
     if (producer_)
       return {};
-    return client::spawn_producer(self_->system(), cluster_, worker::output_writer::suitable({}))
-        .map([this](const auto& spawned) {
-          producer_ = spawned;
-          self_->link_to(producer_);
-        });
+    // The input's max.message.bytes decides how large a message may be.
+    const auto options = worker::output_writer::suitable({.max_request_size_bytes = limits::large_batch_max_bytes});
+    return client::spawn_producer(self_->system(), cluster_, options).map([this](const auto& spawned) {
+      producer_ = spawned;
+      self_->link_to(producer_);
+    });
   }
 
   void on_written(std::uint64_t id, std::int32_t instance, std::int32_t instances) {

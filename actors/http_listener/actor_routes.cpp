@@ -1,4 +1,4 @@
-// POST and GET /actors/NAME/KEY. The responses are built in the user's actor_caller.
+// POST and GET /actors/NAME/KEY and /webhooks/NAME/KEY. The responses are built in the user's actor_caller.
 #include "actors/application/actor_caller.hpp"
 #include "actors/http_listener/passed_headers.hpp"
 #include "actors/http_listener/record_text.hpp"
@@ -31,7 +31,8 @@ bool is_expected(const route_context& context, const std::string& actor) {
 bool is_not_found(const error& why) { return why == errc::not_found || why == errc::unknown_topic_or_partition; }
 
 http::http_response failure_response(const error& why, bool is_actor_expected) {
-  return admin::refusal(is_not_found(why) && !is_actor_expected ? 404 : status_of(why.code, 503), why.detail);
+  return admin::refusal(is_not_found(why) && !is_actor_expected ? 404 : status_of(why.code, 503),
+                        detail_with_advice(why));
 }
 
 http::http_response ask_response(result<std::string> reply, bool is_actor_expected) {
@@ -58,15 +59,13 @@ std::optional<metadata::acl_operation> missing_on_input(const route_context& con
   return missing_permission(context, call.client.user, metadata::acl_operation::write, inputs.front(), "POST /actors");
 }
 
-} // namespace
+struct ask_parts {
+  std::int64_t timeout_ms = 0;
+  std::vector<std::pair<std::string_view, std::string>> headers;
+  http::header_fields further_headers;
+};
 
-void ask_actor(route_context& context, route_call call) {
-  const auto timeout = call.parameter("timeout");
-  const auto timeout_ms = timeout ? config::parse_duration_ms(*timeout).value_or(0) : call_timeout_ms;
-  if (timeout_ms < 1 || timeout_ms > ask_timeout_max_ms)
-    return call.respond(admin::refusal(400, "timeout must be a duration of at most "
-                                                + std::to_string(ask_timeout_max_ms / 1000)
-                                                + "s, such as 500ms or 30s"));
+void send_ask(route_context& context, route_call& call, ask_parts options) {
   if (const auto missing = missing_on_input(context, call)) {
     const auto needed = missing == metadata::acl_operation::describe
                             ? "Describe on its first input"
@@ -82,8 +81,28 @@ void ask_actor(route_context& context, route_call call) {
   };
   caf::anon_send(call.held->clients->caller(),
                  detail::actor_message{call.name(), std::move(call.request.segments[2]), std::move(call.request.body),
-                                       true, timeout_ms, std::move(done), call.message_headers(),
-                                       std::move(on_unknown_outcome), passed_headers(call.request)});
+                                       true, options.timeout_ms, std::move(done), std::move(options.headers),
+                                       std::move(on_unknown_outcome), std::move(options.further_headers)});
+}
+
+} // namespace
+
+void ask_actor(route_context& context, route_call call) {
+  const auto timeout = call.parameter("timeout");
+  const auto timeout_ms = timeout ? config::parse_duration_ms(*timeout).value_or(0) : call_timeout_ms;
+  if (timeout_ms < 1 || timeout_ms > ask_timeout_max_ms)
+    return call.respond(admin::refusal(400, "timeout must be a duration of at most "
+                                                + std::to_string(ask_timeout_max_ms / 1000)
+                                                + "s, such as 500ms or 30s"));
+  send_ask(context, call, {timeout_ms, call.message_headers(), passed_headers(call.request)});
+}
+
+void deliver_webhook(route_context& context, route_call call) {
+  auto headers = webhook_headers(call.request);
+  if (!headers)
+    return call.respond(admin::refusal(400, headers.error().detail));
+  call.request.query.clear(); // a parameter such as `type` is the sender's own
+  send_ask(context, call, {call_timeout_ms, call.message_headers(), std::move(*headers)});
 }
 
 void read_actor(route_context& context, route_call call) {

@@ -26,6 +26,7 @@ struct route {
   /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
   std::vector<metadata::quota_type> quotas;
   bool needs_user_clients = true;
+  bool takes_any_parameter = false;
 };
 
 /// INTERNAL: a request for a route, from a connection, and again from the login_checker if that had to wait.
@@ -53,16 +54,29 @@ constexpr admin::listener_names log_names{"http_listener", "http"};
 /// For load balancers, which may not reach the admin listener.
 constexpr std::string_view ready_path = "/health/ready";
 constexpr std::string_view no_metadata_yet = "the node has not loaded its metadata yet";
-/// A header has room for cookies and the id of an event. Every route answers by its own timeout.
-constexpr http::http_limits request_limits{.header_max_bytes = 32 * limits::kib,
-                                           .body_max_bytes = body_max_bytes,
-                                           .request_ms = 30'000,
-                                           .idle_ms = 120'000,
-                                           .handler_ms = ask_timeout_max_ms + call_timeout_ms,
-                                           .stall_ms = 60'000};
+/// The pools of waiting requests bound the records. This is more than they admit, so no write waits for another one.
+constexpr std::size_t write_window_bytes = 384 * limits::mib;
 constexpr std::int64_t balance_interval_ms = 100;
 /// As on a Kafka listener, a shorter throttle time lets a connection in.
 constexpr std::int32_t connection_throttle_max_ms = 1'000;
+
+/// A header has room for cookies and the id of an event. A body takes at most half of the pool for arriving requests.
+/// Every route answers by its own timeout.
+http::http_limits request_limits_of(const listener_settings& settings) {
+  constexpr std::size_t largest_body_bytes = 32 * limits::mib;
+  const auto body_max_bytes = std::min(settings.pool_bytes / 2, largest_body_bytes);
+  return {.header_max_bytes = 32 * limits::kib,
+          .body_max_bytes = body_max_bytes,
+          .request_ms = 30'000,
+          .idle_ms = 120'000,
+          .handler_ms = ask_timeout_max_ms + call_timeout_ms,
+          .stall_ms = 60'000};
+}
+
+/// `why` says that a body is too large.
+std::string with_body_advice(std::string_view why) {
+  return std::string{why} + ": the limit is 1/64 of the node's memory_bytes, from 4 to 32 MiB";
+}
 
 http::router<route>::match route_of(const http_request& request) {
   static const auto routes = [] {
@@ -72,6 +86,12 @@ http::router<route>::match route_of(const http_request& request) {
             {ask_actor, {"type", "timeout", "headers"}, {request_percentage, producer_byte_rate, consumer_byte_rate}});
     all.add("GET", "/actors/{name}/{key}",
             {read_actor, {"store", "instance"}, {request_percentage, consumer_byte_rate}});
+    for (const auto* method : {"GET", "POST"})
+      all.add(method, "/webhooks/{name}/{key}",
+              {.handle = deliver_webhook,
+               .parameters = {},
+               .quotas = {request_percentage, producer_byte_rate, consumer_byte_rate},
+               .takes_any_parameter = true});
     all.add("POST", "/topics/{name}",
             {write_topic, {"key", "type", "headers", "split", "key_field"}, {request_percentage, producer_byte_rate}});
     all.add("GET", "/topics/{name}",
@@ -100,10 +120,10 @@ std::optional<http_response> check_request(const http_request& request, const ht
   if (!found.allow.empty())
     return admin::method_refusal(found.allow, "this route needs GET or POST");
   if (!found.target)
-    return admin::refusal(404, "there is no such route: use /actors/NAME/KEY or /topics/NAME");
+    return admin::refusal(404, "there is no such route: use /actors/NAME/KEY, /webhooks/NAME/KEY or /topics/NAME");
   const auto& known = found.target->parameters;
   for (const auto& [name, value] : request.query)
-    if (std::ranges::count(known, name) == 0)
+    if (!found.target->takes_any_parameter && std::ranges::count(known, name) == 0)
       return admin::refusal(400, "unknown parameter '" + name + "': this route takes " + strings::join(known, ", "));
   if (request.query.contains("headers"))
     if (const auto problem = header_list_problem(request.text("headers")); !problem.empty())
@@ -127,14 +147,14 @@ void refuse_login(const admin::login_refusal& why, const http::responder& respon
 bool decode_body(const route_context& context, route_call& call) {
   if (coding_of(call.request) != content_coding::gzip || call.request.body.empty())
     return true;
-  auto content = gunzip(call.request.body, body_max_bytes);
+  auto content = gunzip(call.request.body, context.body_max_bytes);
   if (content) {
     call.request.body = std::move(*content);
     return reserve_memory(context, call.request, request_cost_bytes(call.request, 1), *call.held, call.respond);
   }
   if (content.error() == errc::too_large)
-    call.respond(
-        admin::refusal(413, "the decompressed body is larger than " + std::to_string(body_max_bytes) + " bytes"));
+    call.respond(admin::refusal(413, with_body_advice("the decompressed body is larger than "
+                                                      + std::to_string(context.body_max_bytes) + " bytes")));
   else
     call.respond(admin::refusal(400, "the body is not one complete gzip stream (" + content.error().detail + ")"));
   return false;
@@ -189,7 +209,9 @@ public:
                    received_request{found.target, std::move(request), std::move(respond)});
   }
 
-  http_response error(unsigned status, std::string_view why) const override { return admin::refusal(status, why); }
+  http_response error(unsigned status, std::string_view why) const override {
+    return admin::refusal(status, status == 413 ? with_body_advice(why) : std::string{why});
+  }
   bool is_probe(const http_request& request) const override { return request.path == ready_path; }
   http::header_fields headers_for(const http_request& request) const override { return browsers_.headers_for(request); }
 
@@ -236,13 +258,14 @@ public:
                  .declared_topics = settings_.declared_topics,
                  .declared_actors = settings_.declared_actors,
                  .image = site_->image,
-                 .writer = worker::output_writer::for_independent_writes(self),
+                 .writer = worker::output_writer::for_independent_writes(self, write_window_bytes),
                  .waiting = std::make_shared<waiting_requests>(settings.pool_bytes),
                  .sources = {*settings_.node.security, self, settings.native_listener, settings.pool_bytes},
-                 .streams = std::make_shared<stream_hub>(settings.pool_bytes)},
+                 .streams = std::make_shared<stream_hub>(settings.pool_bytes),
+                 .body_max_bytes = request_limits_of(settings).body_max_bytes},
         server_(self, std::move(loop),
                 {"http_listener", "http_connection", settings.address, settings.node.clock, settings.connections_max,
-                 settings.tls, request_limits, settings.spare_connections, settings.pool_bytes},
+                 settings.tls, request_limits_of(settings), settings.spare_connections, settings.pool_bytes},
                 site_) {}
 
   caf::behavior start() {

@@ -2,6 +2,7 @@
 
 #include "actors/http/trace_context.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <set>
@@ -55,6 +56,19 @@ http::header_fields passed_headers(const http::http_request& request) {
     for (const auto& [name, value] : request.headers)
       if (name == wanted)
         passed.emplace_back(spelling, value);
+  }
+  return passed;
+}
+
+result<http::header_fields> webhook_headers(const http::http_request& request) {
+  auto passed = passed_headers(request);
+  std::erase_if(passed, [](const auto& header) { return header.first.starts_with("http."); });
+  passed.emplace_back("http.method", request.method);
+  for (const auto& [name, value] : request.query) {
+    if (!is_utf8(name))
+      return fail(errc::invalid_argument, "the name of a parameter is not UTF-8");
+    if (name != "headers")
+      passed.emplace_back("http.query." + name, value);
   }
   return passed;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/http/message.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::http_listener {
 
@@ -10,5 +11,9 @@ std::string header_list_problem(std::string_view names);
 
 /// A valid trace context, and the headers that ?headers= names, spelled as they are there.
 http::header_fields passed_headers(const http::http_request& request);
+
+/// As passed_headers(), and also `http.method`, and `http.query.NAME` for each parameter but `headers`.
+/// Error: invalid_argument.
+result<http::header_fields> webhook_headers(const http::http_request& request);
 
 } // namespace troupe::http_listener

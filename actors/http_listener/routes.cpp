@@ -17,23 +17,29 @@ std::vector<std::pair<std::string_view, std::string>> route_call::message_header
   return detail::headers_for({.idempotency_key = std::string{request.header("idempotency-key")}}, request.text("type"));
 }
 
-/// Each record repeats the key and the headers, and exists twice: in the producer's queue and in its batch.
-std::size_t request_cost_bytes(const http::http_request& request, std::size_t records) {
-  constexpr std::size_t request_bytes = limits::kib;
+/// Each record repeats the key and the headers.
+std::size_t records_bytes(const http::http_request& request, std::size_t records) {
   constexpr std::size_t record_bytes = 256;
   auto repeated = request.path.size() + request.header("idempotency-key").size();
   for (const auto& [name, value] : request.query)
     repeated += value.size();
   for (const auto& [name, value] : passed_headers(request)) // a request may repeat an empty header thousands of times
     repeated += sizeof(client::new_header) + name.size() + value.size();
-  const auto copies_of_body = request.query.contains("key_field") ? 2U : 1U; // a key may be as large as its record
-  return request_bytes + 2 * (copies_of_body * request.body.size() + records * (record_bytes + repeated));
+  return request.body.size() + records * (record_bytes + repeated);
+}
+
+/// A record exists twice: in the producer's queue and in its batch. A key from a field may be as large as its record.
+std::size_t request_cost_bytes(const http::http_request& request, std::size_t records) {
+  constexpr std::size_t request_bytes = limits::kib;
+  const auto keys_bytes = request.query.contains("key_field") ? request.body.size() : 0;
+  return request_bytes + 2 * (records_bytes(request, records) + keys_bytes);
 }
 
 bool reserve_memory(const route_context& context, const http::http_request& request, std::size_t size_bytes,
                     request_holdings& held, const http::responder& respond) {
   held.ticket = nullptr;
-  auto ticket = context.waiting->admit('/' + request.segments[0] + '/' + request.segments[1], size_bytes);
+  const std::string kind = request.segments[0] == "topics" ? "/topics/" : "/actors/";
+  auto ticket = context.waiting->admit(kind + request.segments[1], size_bytes);
   if (ticket)
     held.ticket = std::move(*ticket);
   else
@@ -78,6 +84,14 @@ const metadata::topic* permitted_topic(const route_context& context, const route
   if (!topic)
     call.respond(missing_topic(context, call.name()));
   return topic;
+}
+
+std::string detail_with_advice(const error& why) {
+  if (why == errc::too_large)
+    return why.detail + "; raise the topic's max.message.bytes";
+  if (why == errc::batch_beyond_segment)
+    return why.detail + "; raise the topic's segment.bytes";
+  return why.detail;
 }
 
 unsigned status_of(errc code, unsigned otherwise) {

@@ -31,6 +31,7 @@ struct route_context {
   std::shared_ptr<waiting_requests> waiting;
   stream_sources sources;
   std::shared_ptr<stream_hub> streams;
+  std::size_t body_max_bytes = 0;
   recent_writes writes{};
 };
 
@@ -40,7 +41,7 @@ struct request_holdings {
   std::shared_ptr<user_clients> clients; ///< of its user; null for a stream
 };
 
-/// A request of an identified client. Its path is /actors/NAME/KEY or /topics/NAME.
+/// A request of an identified client. Its path is /actors/NAME/KEY, /webhooks/NAME/KEY or /topics/NAME.
 struct route_call {
   http::http_request request;
   admin::verified_client client;
@@ -53,6 +54,8 @@ struct route_call {
   std::vector<std::pair<std::string_view, std::string>> message_headers() const;
 };
 
+/// The size of a request's records, if its body makes that many.
+std::size_t records_bytes(const http::http_request& request, std::size_t records);
 /// The memory that a request takes until it is answered, if its body makes that many records.
 std::size_t request_cost_bytes(const http::http_request& request, std::size_t records);
 /// Replaces the request's ticket by one of that size. If there is none, it sends the error and returns false.
@@ -60,6 +63,7 @@ bool reserve_memory(const route_context& context, const http::http_request& requ
                     request_holdings& held, const http::responder& respond);
 
 void ask_actor(route_context& context, route_call call);
+void deliver_webhook(route_context& context, route_call call);
 void read_actor(route_context& context, route_call call);
 void write_topic(route_context& context, route_call call);
 void follow_topic(route_context& context, route_call call);
@@ -79,6 +83,9 @@ bool was_deleted(const route_context& context, std::string_view kind, const std:
 
 /// The response to a request for a topic that this node does not know.
 http::http_response missing_topic(const route_context& context, const std::string& name);
+
+/// For an error of a write: its detail, and the config that would allow a record that is too large.
+std::string detail_with_advice(const error& why);
 
 /// The status for an error that is the request's own fault, or else `otherwise`. A topic or actor that is not found is
 /// no such error: each route first looks for it in the node's own metadata, which may be newer than a client's.

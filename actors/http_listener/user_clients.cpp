@@ -26,7 +26,7 @@ const caf::actor& user_clients::caller() {
 const client::producer_actor& user_clients::producer() {
   if (!producer_) {
     auto options = worker::output_writer::suitable({});
-    options.max_request_size_bytes = 2 * body_max_bytes; // the topic's max.message.bytes decides
+    options.max_request_size_bytes = limits::large_batch_max_bytes; // the topic's max.message.bytes decides
     options.delivery_timeout_ms = options.request_timeout_ms = call_timeout_ms;
     owner_->monitor(producer_ = client::spawn_producer(owner_->system(), access(), options).value());
   }

@@ -13,7 +13,6 @@ namespace troupe::http_listener {
 constexpr auto http_client_id = "troupe-http";
 /// The address of a principal whose own address makes no difference, so that all visitors of a site share its clients.
 constexpr auto any_address = "0.0.0.0";
-constexpr std::size_t body_max_bytes = 4 * limits::mib;
 /// For whatever a request waits for, unless an ask has its own timeout.
 constexpr std::int64_t call_timeout_ms = 10'000;
 

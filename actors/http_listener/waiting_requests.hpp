@@ -7,6 +7,7 @@
 #include <array>
 #include <memory>
 #include <mutex>
+#include <set>
 
 namespace troupe::http_listener {
 
@@ -16,7 +17,8 @@ public:
   static constexpr std::size_t per_target_max = 4'096;
 
   /// Small and large requests may each take `limit_bytes`, so that uploads do not crowd out asks. One actor or topic
-  /// gets half of that, so that one which is stuck does not crowd out the others.
+  /// gets half of that, so that one which is stuck does not crowd out the others. The largest request of each
+  /// does not count, so that no single one causes a refusal.
   explicit waiting_requests(std::size_t limit_bytes) : limit_bytes_(limit_bytes) {}
 
   /// A ticket, which holds the place until it is destroyed, or else a response with the status 429 or 503.
@@ -25,9 +27,16 @@ public:
   std::size_t used_bytes() const;
 
 private:
+  struct pool {
+    std::multiset<std::size_t> sizes_bytes;
+    std::size_t bytes = 0; ///< their sum
+
+    std::size_t counted_bytes() const { return sizes_bytes.empty() ? 0 : bytes - *sizes_bytes.rbegin(); }
+  };
+
   struct usage {
     std::size_t requests = 0;
-    std::array<std::size_t, 2> bytes{}; ///< of small and of large ones
+    std::array<pool, 2> pools{}; ///< of small and of large ones
   };
 
   void release(const std::string& target, std::size_t size_bytes);

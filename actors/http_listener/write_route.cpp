@@ -18,7 +18,7 @@ namespace {
 
 /// Parsing a record takes up to fifty times its size. This is also the default of max.message.bytes.
 constexpr std::size_t keyed_record_max_bytes = limits::mib;
-/// Of one request's records together, each with its copy of the headers that ?headers= names.
+/// Of one request's records together, each with its copy of the key and the headers.
 constexpr std::size_t expanded_request_max_bytes = 64 * limits::mib;
 
 class topic_write : public std::enable_shared_from_this<topic_write> {
@@ -65,7 +65,7 @@ private:
                           : delivery.is_collateral ? 503
                                                    : status_of(delivery.what.code, 503);
       if (status_ == 200 || status_ == 503 || status == 504)
-        std::tie(status_, why_) = std::pair{status, outcome.error().detail};
+        std::tie(status_, why_) = std::pair{status, detail_with_advice(outcome.error())};
     }
     if ((unreported_ -= delivery.count) > 0)
       return;
@@ -115,9 +115,14 @@ tl::unexpected<http::http_response> bad_write(unsigned status, const std::string
   return tl::unexpected{admin::refusal(status, why)};
 }
 
-body_format format_of(const http::http_request& request) {
-  if (request.query.contains("split"))
+/// Nothing for an unknown value of `split`.
+std::optional<body_format> format_of(const http::http_request& request) {
+  if (strings::equal_ignoring_case(request.text("split"), "array"))
     return body_format::array;
+  if (strings::equal_ignoring_case(request.text("split"), "lines"))
+    return body_format::lines;
+  if (request.query.contains("split"))
+    return std::nullopt;
   const auto type = request.media_type();
   const auto has_lines = type == "application/x-ndjson" || type == "application/ndjson" || type == "application/jsonl"
                          || type == "application/jsonlines" || type == "application/x-jsonlines";
@@ -126,7 +131,10 @@ body_format format_of(const http::http_request& request) {
 
 tl::expected<record_plan, http::http_response> plan_of(const route_call& call) {
   const auto& body = call.request.body;
-  record_plan plan{format_of(call.request)};
+  const auto format = format_of(call.request);
+  if (!format)
+    return bad_write(400, "split must be lines or array");
+  record_plan plan{*format};
   const std::string parts = plan.format == body_format::lines ? "lines" : "elements";
   if (plan.format != body_format::whole && is_utf16(body))
     return bad_write(415, "the " + parts + " are encoded as UTF-16: send them as UTF-8");
@@ -135,8 +143,6 @@ tl::expected<record_plan, http::http_response> plan_of(const route_call& call) {
   } else if (plan.format == body_format::lines) {
     plan.values = record_lines(body, records_max);
   } else {
-    if (!strings::equal_ignoring_case(call.request.text("split"), "array"))
-      return bad_write(400, "the only value of split is array");
     auto elements = array_elements(body, records_max);
     if (!elements)
       return bad_write(400, "with split=array, the body must be a JSON array: " + elements.error().detail);
@@ -218,15 +224,14 @@ void write_topic(route_context& context, route_call call) {
   if (!plan)
     return call.respond(std::move(plan.error()));
   if (plan->values.size() > 1) {
-    const auto cost_bytes = request_cost_bytes(call.request, plan->values.size());
-    if (call.parameter("headers") && cost_bytes > 2 * expanded_request_max_bytes)
-      return call.respond(admin::refusal(413, "with their headers, the records have more than "
-                                                  + std::to_string(expanded_request_max_bytes) + " bytes"));
-    if (!reserve_memory(context, call.request, cost_bytes, *call.held, call.respond))
+    if (records_bytes(call.request, plan->values.size()) > expanded_request_max_bytes)
+      return call.respond(admin::refusal(413, "with their keys and their headers, the records have more than "
+                                                  + std::to_string(expanded_request_max_bytes)
+                                                  + " bytes: send fewer at once"));
+    if (!reserve_memory(context, call.request, request_cost_bytes(call.request, plan->values.size()), *call.held,
+                        call.respond))
       return;
   }
-  if (context.writer.is_backed_up())
-    return call.respond(admin::refusal(503, "too many records are waiting for their partitions; retry later"));
   auto records = records_of(call, *plan);
   auto progress = progress_of(context, call, *topic, *plan);
   std::string{}.swap(call.request.body);

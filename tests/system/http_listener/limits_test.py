@@ -30,7 +30,7 @@ def await_refusals(connections):
 
 @cases.case
 def bodies_lines_and_headers():
-    with WebNode() as node:
+    with WebNode(memory_bytes="256MiB") as node:
         web = node.web
         node.create_topic("large", configs={"max.message.bytes": str(5 * MIB)})
         web.ok("/topics/large", b"x" * 4 * MIB)
@@ -38,13 +38,15 @@ def bodies_lines_and_headers():
             check_equal(len(stream.values(1)[0]), 4 * MIB, "the largest record")
         with web.start_request("/topics/large", b"", announced=4 * MIB + 1) as announced:
             check_equal(response_on(announced).status, 413, "before the body is sent")
-        web.refuses(413, "larger than", "/topics/large", iter([b"x" * MIB] * 5))
-        web.refuses(413, "failed", "/topics/failed", b"x" * 2 * MIB)
-        web.refuses(413, "accounts", "/actors/accounts/ada", b"1" * 2 * MIB)
+        web.refuses(413, "memory_bytes", "/topics/large", iter([b"x" * MIB] * 5))
+        for target in ("/topics/failed", "/actors/accounts/ada"):
+            web.refuses(413, "raise the topic's max.message.bytes", target, b"1" * (MIB + 100))
         check_equal(len(web.ok("/topics/large", "1\n" * 50_000, LINES).json["offsets"]), 50_000, "offsets")
         web.refuses(413, "50000 lines", "/topics/large", "1\n" * 50_001, LINES)
         web.refuses(413, "50000 elements", "/topics/large?split=array", str([1] * 50_001))
         web.refuses(413, "their headers", "/topics/large?headers=X", "1\n" * 50_000, {**LINES, "X": "x" * 30_000})
+        for parameter in ("key", "type"):
+            web.refuses(413, "their keys", f"/topics/large?{parameter}={'k' * 6_000}", "1\n" * 50_000, LINES)
         with web.start_request(
             "/topics/large?headers=X&split=array", b"[1" + b",1" * 500 + b"]", lines="X:\r\n" * 6_000
         ) as many:
@@ -57,6 +59,17 @@ def bodies_lines_and_headers():
         web.refuses(431, "header", "/topics/large", "1", {"Cookie": "x" * 33_000})
         node.create_topic("wide", 1_001)
         web.refuses(400, "at most 1000 partitions", "/topics/wide")
+
+
+@cases.case
+def the_largest_write_refuses_no_other_one():
+    with WebNode(memory_bytes="256MiB") as node:
+        node.create_topic("logs")
+        with node.web.start_request(f"/topics/logs?split=lines&key={'k' * 6_000}", b"1\n" * 10_000) as largest:
+            while not select.select([largest], [], [], 0)[0]:
+                for topic in ("logs", "failed"):
+                    node.web.ok(f"/topics/{topic}", b"x" * 100_000)
+            check_equal(response_on(largest).status, 200, "the largest write")
 
 
 @cases.case
@@ -114,10 +127,10 @@ def uploads_stay_within_the_memory_budget():
         crowd.close()
         node.run("actor", "pause", "gate")
         expect(lambda: node.metric("troupe_http_memory_bytes"), 0, "the memory of clients that have gone")
-        for _ in range(5):
+        for _ in range(6):
             crowd.enter_context(node.web.start_request("/actors/gate/k?timeout=60s", b"x" * 500_000))
-        expect(lambda: node.metric("troupe_http_waiting_requests"), 5, "waiting requests")
-        node.web.refuses(429, "5 requests are waiting", "/actors/gate/k", b"x" * 500_000)
+        expect(lambda: node.metric("troupe_http_waiting_requests"), 6, "waiting requests")
+        node.web.refuses(429, "6 requests are waiting", "/actors/gate/k", b"x" * 500_000)
         node.web.ok("/topics/failed", b"x" * 500_000)
         node.web.ok("/actors/accounts/ada", "1")
         check_probes(node)

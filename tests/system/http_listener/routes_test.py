@@ -158,6 +158,8 @@ def a_body_is_one_record_or_one_for_each_line(node):
     for name in ("ndjson", "jsonl", "jsonlines", "x-jsonlines"):
         written = node.web.ok("/topics/written", "1\n2\n", {"Content-Type": f"application/{name}"})
         check_equal(len(written.json["offsets"]), 2, f"records of application/{name}")
+    asked = node.web.ok("/topics/written?split=lines", "[1]\n[2]\n", {"Content-Type": "application/json"})
+    check_equal(len(asked.json["offsets"]), 2, "records of split=lines")
     node.web.refuses(415, "UTF-16", "/topics/written", "1\n2\n".encode("utf-16"), LINES)
 
 
@@ -178,7 +180,7 @@ def a_body_may_be_an_array_compressed_and_keyed_by_a_field(node):
     check_equal(web.ok("/topics/shipped?split=array", "[]").json, {"offsets": []}, "no element")
     check_equal(web.ok("/actors/accounts/zip?type=echo", gzip.compress(b"hi"), headers).body, b"hi", "an ask")
     web.refuses(400, "at byte 3", "/topics/shipped?split=array", "[1 2]")
-    web.refuses(400, "array", "/topics/shipped?split=lines", "[1]")
+    web.refuses(400, "lines or array", "/topics/shipped?split=words", "[1]")
     web.refuses(400, "key_field", "/topics/shipped?key_field=items[0]", "{}")
     web.refuses(400, "gzip", "/topics/shipped", gzip.compress(body)[:-4], headers)
     web.refuses(400, "credentials", "/topics/shipped?headers=Cookie", "1")
@@ -191,6 +193,24 @@ def an_ask_passes_the_named_headers_and_a_valid_trace(node):
     target, fixed = "/actors/accounts/ada?type=headers&headers=X-Event", {"troupe.type": "headers", "X-Event": "push"}
     for sent, passed in ((trace, trace), ({**trace, "traceparent": "00-a-b-01"}, {})):
         check_equal(node.web.ok(target, "", {"x-event": "push", **sent}).json, fixed | passed, "the headers")
+
+
+@cases.case
+def a_webhook_passes_its_method_and_any_parameter(node):
+    file = node.folder / "echo.toml"
+    file.write_text(
+        '[[topic]]\nname = "echo"\n[[actor]]\nname = "echo"\ntype = "lua"\ninputs = ["echo"]\n'
+        'options.script = "function handle(record, state) return record.headers end"\n'
+    )
+    node.run("apply", file, deadline_s=90)
+    node.web.ok("/actors/echo/k?timeout=60s", "")
+    target = "/webhooks/echo/k?headers=X-Event,http.method&hub.challenge=a+b&type=payment&timeout=never"
+    query = {"http.query.hub.challenge": "a b", "http.query.type": "payment", "http.query.timeout": "never"}
+    for method, body in (("GET", None), ("POST", "1")):
+        passed = node.web.ok(target, body, {"X-Event": "push", "http.method": "PUT"}).json
+        check_equal(passed, {"X-Event": "push", "http.method": method, **query}, method)
+    node.web.refuses(400, "UTF-8", "/webhooks/echo/k?%ff=1")
+    node.web.refuses(400, "credentials", "/webhooks/echo/k?headers=Cookie")
 
 
 @cases.case
@@ -291,7 +311,10 @@ def a_stream_resumes_without_a_gap_or_a_repeat(node):
             seen += stream.values(15)
             last_id = stream.last_id
     check_equal(sorted(seen), sorted(node.values("resumed")), "the values")
-    with node.web.follow(f"/topics/resumed?from={last_id}") as stream:
+    topic_id, *points = last_id.split(".")
+    check(all("-" in one for one in points), f"{last_id} lacks an epoch")
+    id_of_0_9 = ".".join([topic_id, *(one.partition("-")[0] for one in points)])
+    with node.web.follow(f"/topics/resumed?from={id_of_0_9}") as stream:
         node.web.ok("/topics/resumed", "next")
         check_equal(stream.values(1), ["next"], "an id in the URL")
     with node.web.follow(f"/topics/resumed?from=beginning&lastEventId={last_id}") as stream:

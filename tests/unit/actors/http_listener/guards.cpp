@@ -58,11 +58,22 @@ CAF_TEST(one target cannot take all places) {
 
 CAF_TEST(large requests leave room for small ones) {
   admissions admit{std::make_shared<waiting_requests>(1'000'000)};
-  CAF_CHECK_EQUAL(admit("a", 600'000), 200u);
+  for (const auto* target : {"a", "a", "b"})
+    CAF_CHECK_EQUAL(admit(target, 600'000), 200u);
+  CAF_CHECK_EQUAL(admit("c", 100'000), 503u);
+  admit.tickets.pop_back();
   CAF_CHECK_EQUAL(admit("a", 100'000), 429u);
   CAF_CHECK_EQUAL(admit("b", 600'000), 200u);
   CAF_CHECK_EQUAL(admit("c", 100'000), 503u);
   CAF_CHECK_EQUAL(admit("a", 1'000), 200u);
+}
+
+CAF_TEST(no single request causes a refusal) {
+  admissions admit{std::make_shared<waiting_requests>(1'000'000)};
+  CAF_CHECK_EQUAL(admit("a", 50'000'000), 200u);
+  CAF_CHECK_EQUAL(admit("a", 100'000), 200u);
+  CAF_CHECK_EQUAL(admit("b", 100'000), 200u);
+  CAF_CHECK_EQUAL(admit.waiting->used_bytes(), 50'200'000u);
 }
 
 CAF_TEST(a write is remembered until it is a day old or the newer ones need its memory) {
