@@ -101,6 +101,23 @@ CAF_TEST(who goes on where its results end learns that they were truncated) {
   CAF_CHECK_EQUAL(box->values[30], "100");
 }
 
+CAF_TEST(a batch has one leader epoch and a notice has that of its offset) {
+  cluster.create("t", 1);
+  fill(0, 10);
+  cluster.elect();
+  fill(10, 10);
+  cluster.publish();
+  options.max_unanswered_batches = 2;
+  box->answers = false;
+  start();
+  CAF_REQUIRE_EQUAL(box->unanswered.size(), 2u);
+  const auto& first = box->unanswered.front().records;
+  CAF_CHECK(first.next_offset() == offset{10} && first.last_epoch() == leader_epoch{0});
+  box->answers = true;
+  start();
+  CAF_CHECK(box->notices.back().next == offset{20} && box->notices.back().last_epoch == leader_epoch{1});
+}
+
 CAF_TEST(records that were lost before anybody saw them are not handed out) {
   cluster.create("t", 1);
   fill(0, 20);
