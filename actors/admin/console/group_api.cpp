@@ -1,6 +1,7 @@
 // Consumer groups and share groups.
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/confirmation.hpp"
+#include "actors/admin/console/error_text.hpp"
 #include "actors/admin/console/failure_api.hpp"
 #include "actors/admin_client/share_failures.hpp"
 #include "actors/admin_client/start_point.hpp"
@@ -242,7 +243,7 @@ result<json> group_summaries(api_call& call) {
     rows.push_back(group ? group_summary(group->info, group->positions, group->info.members.size())
                          : group_summary(listed, {}, nullptr));
     if (!group)
-      rows.back()["error"] = group.error().detail;
+      rows.back()["error"] = with_codes_in_words(group.error().detail);
     else
       add_failures(call, listed, letter_reading::after_failures, rows.back());
   }

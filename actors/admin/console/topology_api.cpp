@@ -1,5 +1,6 @@
 // Placed actors, and the graph of actors, groups and topics.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/error_text.hpp"
 #include "actors/admin/console/failure_api.hpp"
 #include "actors/admin/full_disks.hpp"
 #include "actors/admin/problem_watch.hpp"
@@ -117,7 +118,7 @@ result<json> get_topology(api_call& call) {
   environment.problems->refresh(environment, [] {});
   const auto with_letters = environment.problems->with_dead_letters();
   if (!workers)
-    out["errors"].push_back("cannot list the actors: " + workers.error().detail);
+    out["errors"].push_back("cannot list the actors: " + with_codes_in_words(workers.error().detail));
   else
     for (const auto& [name, actor] : *actors) {
       out["actors"].push_back(actor_json(call, actor, *workers, problems));
@@ -131,7 +132,7 @@ result<json> get_topology(api_call& call) {
   if (auto groups = group_summaries(call))
     out.update(*groups);
   else
-    out["errors"].push_back("cannot list the groups: " + groups.error().detail);
+    out["errors"].push_back("cannot list the groups: " + with_codes_in_words(groups.error().detail));
   for (const auto& group : out["groups"])
     for (const auto& topic : group.at("topics"))
       topics.insert(topic.at("name").get<std::string>());
