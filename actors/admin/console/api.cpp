@@ -17,8 +17,9 @@ bool api_call::matches_filter(std::string_view name) const {
 route_match find_route(const http_request& request) {
   static const auto routes = [] {
     http::router<api_route> all;
-    for (const auto& family : {cluster_api(), topic_api(), record_api(), schema_api(), group_api(), transaction_api(),
-                               link_api(), topology_api(), actor_call_api(), failure_api(), security_api()})
+    for (const auto& family :
+         {cluster_api(), topic_api(), record_api(), trace_api(), schema_api(), group_api(), transaction_api(),
+          link_api(), topology_api(), actor_call_api(), failure_api(), security_api()})
       for (auto route : family) {
         if (std::ranges::count(route.parameters, "dry_run", &parameter::name) > 0)
           route.parameters.push_back(parameter::text("digest")); // see confirmation.hpp

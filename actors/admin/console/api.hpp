@@ -58,6 +58,7 @@ using route_list = std::vector<api_route>;
 route_list cluster_api();
 route_list topic_api();
 route_list record_api();
+route_list trace_api();
 route_list schema_api();
 route_list group_api();
 route_list transaction_api();

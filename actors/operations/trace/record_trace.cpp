@@ -26,7 +26,7 @@ std::string trace_place(const std::string& topic, std::int32_t partition, std::i
 
 std::string trace_time(std::int64_t time_ms) { return time_ms < 0 ? "no time" : utc_text(timestamp_ms{time_ms}); }
 
-std::string place_and_time(const worker::record_position& at) {
+std::string place_and_time(const worker::cause_position& at) {
   return trace_place(at.topic, at.partition, at.offset) + "  " + trace_time(at.timestamp_ms);
 }
 
@@ -108,7 +108,7 @@ private:
   }
 
   /// The detail of an error is safe to print.
-  result<traced_record> read_cause(const worker::record_position& wanted, std::size_t count) {
+  result<traced_record> read_cause(const worker::cause_position& wanted, std::size_t count) {
     if (count > trace_records_max)
       return fail(errc::too_large,
                   "a trace has at most " + std::to_string(trace_records_max) + " causes; trace this record to go on");
@@ -233,7 +233,7 @@ private:
   trace_logs logs_;
   result<admin_requests::actors_by_name> actors_;
   std::vector<trace_step> steps_;
-  std::set<worker::record_position> seen_;
+  std::set<worker::cause_position> seen_;
   std::set<std::string> partly_searched_;
   std::size_t effects_ = 0; ///< at most trace_records_max
 };

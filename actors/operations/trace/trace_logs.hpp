@@ -22,7 +22,7 @@ struct traced_record {
   /// Of a value.
   static constexpr std::size_t kept_bytes = 1'024;
 
-  worker::record_position position{};
+  worker::cause_position position{};
   std::optional<std::string> key{};   ///< whole
   std::optional<std::string> value{}; ///< its first kept_bytes
   std::size_t value_bytes = 0;

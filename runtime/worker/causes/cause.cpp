@@ -38,14 +38,14 @@ bool is_cause_name(std::string_view name) {
   return !name.empty() && name.size() <= cause_name_max_bytes && name.find_first_not_of(allowed) == name.npos;
 }
 
-std::optional<record_position> parse_cause_position(std::string_view text) {
+std::optional<cause_position> parse_cause_position(std::string_view text) {
   const auto topic = take_cause_word(text);
   const auto partition = strings::to_number<std::int32_t>(take_cause_word(text));
   const auto offset = strings::to_number<std::int64_t>(take_cause_word(text));
   const auto timestamp_ms = strings::to_number<std::int64_t>(text);
   if (!is_cause_name(topic) || !partition || !offset || !timestamp_ms || *partition < 0 || *offset < 0)
     return std::nullopt;
-  return record_position{std::string{topic}, *partition, *offset, *timestamp_ms};
+  return cause_position{std::string{topic}, *partition, *offset, *timestamp_ms};
 }
 
 std::optional<window_range> parse_window_range(std::string_view text) {

@@ -17,14 +17,14 @@
 
 namespace troupe::worker {
 
-struct record_position {
+struct cause_position {
   std::string topic{};
   std::int32_t partition = 0;
   std::int64_t offset = 0;
   /// Tells the record from one that has got the same offset after its topic was deleted and created again.
   std::int64_t timestamp_ms = 0;
 
-  auto operator<=>(const record_position&) const = default;
+  auto operator<=>(const cause_position&) const = default;
 };
 
 /// It holds a digest of the key, because the readers of an output may have no right to read the input.
@@ -47,8 +47,8 @@ enum class cause_kind : std::uint8_t {
 
 struct cause_reason {
   cause_kind kind = cause_kind::none;
-  record_position record{}; ///< if has_record()
-  window_range window{};    ///< for cause_kind::window
+  cause_position record{}; ///< if has_record()
+  window_range window{};   ///< for cause_kind::window
 
   bool has_record() const noexcept { return kind != cause_kind::none && kind != cause_kind::window; }
   bool operator==(const cause_reason&) const = default;

@@ -52,6 +52,7 @@ ARGUMENTS = {
     "topic delete": "other",
     "produce": "wide -k =",
     "consume": "wide --from beginning --until-end",
+    "trace": "wide --key 1",
     "group describe": "none",
     "group reset-offsets": "none --topic wide --to beginning --dry-run",
     "group replay": "none",

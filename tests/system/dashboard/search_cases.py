@@ -98,6 +98,24 @@ def bytes_are_saved_as_consume_prints_them(bench):
 
 
 @cases.case
+def a_record_shows_its_causes(bench):
+    cause, effect = bench.node.create_topic("cause"), bench.node.create_topic("effect")
+    bench.node.produce(cause, [json.dumps({"value": "<b>order</b>", "timestamp": 7})], "--input-format", "json")
+    named = {"value": "price", "headers": [{"key": "troupe.cause", "value": f"pricing 2 record {cause} 0 0 7"}]}
+    bench.node.produce(effect, [json.dumps(named)], "--input-format", "json")
+    page = bench.page.go("topic", name=effect, start="oldest")
+    page.rows("Records")
+    page.until("!document.querySelector('tbody button').click()")
+    page.click("Trace")
+    shown = page.until("document.querySelector('pre[aria-label=\"Causes and effects\"]').textContent")
+    check_equal(shown, bench.node.run("trace", effect, "--offset", 0).out, "the chain")
+    check("<b>order</b>" in shown and "by pricing version 2" in shown, shown)
+    page.until("!document.querySelector('dialog pre a').click()")
+    page.rows("Records", lambda rows: [row[4] for row in rows] == ["<b>order</b>"])
+    page.until("!document.querySelector('dialog')")
+
+
+@cases.case
 def a_header_is_stored_as_typed(bench):
     topic = bench.node.create_topic("typed")
     bench.page.go("topic", name=topic).act("Produce", value="v", headers="sp= x \n\nempty=")

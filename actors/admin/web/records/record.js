@@ -8,6 +8,7 @@ import { highlightJson } from "../core/json.js";
 import { h, useEffect, useMemo, useState } from "../core/preact.js";
 import { pageUrl } from "../core/router.js";
 import { base64, downloadRecord, recordRequest } from "./export.js";
+import { RecordTrace } from "./trace.js";
 
 const INDENTED_MAX = 200000;
 
@@ -68,6 +69,7 @@ export function RecordDialog({ topic, topicId, record: listed, onClose }) {
       { title: "Header", width: 14, cell: header => h("code", null, textOf(header.key)) },
       { title: "Value", cell: header => h("code", null, textOf(header.value)) },
     ]),
+    h(RecordTrace, { topic, partition, offset }),
     select("Show as", "view", [["", "Formatted"], ["raw", "Raw"], ["hex", "Hexadecimal"], ["base64", "Base64"], ["integer", "Integer"]],
       { onChange: (/** @type {Event} */ event) => setView(valueOf(event)) }),
     toolbar(button("Download", download), button("Close", onClose)));
