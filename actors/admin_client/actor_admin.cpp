@@ -135,6 +135,12 @@ result<std::int64_t> find_incarnation(admin_client& admin, const std::string& na
   });
 }
 
+result<metadata::actor_configs> find_version_stamp(admin_client& admin, const std::string& name) {
+  const std::vector keys{std::string{metadata::actor_version_key}, std::string{metadata::actor_version_time_key},
+                         std::string{metadata::actor_version_principal_key}};
+  return describe_actor_resources(admin, {name}, keys).map([&](auto&& described) { return described[name]; });
+}
+
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name) {
   auto all = admin.share_offsets(name);
   if (!all)

@@ -17,6 +17,8 @@ result<std::vector<worker::node_report>> list_workers(admin_client& admin);
 result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name);
 /// actor_definition::incarnation, which the functions above leave at 0.
 result<std::int64_t> find_incarnation(admin_client& admin, const std::string& name);
+/// Likewise the configs of its version. Empty for version 0.
+result<metadata::actor_configs> find_version_stamp(admin_client& admin, const std::string& name);
 
 /// A queue actor's unfinished records, under worker::no_instance.
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name);

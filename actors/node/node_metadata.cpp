@@ -44,6 +44,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.internal_topics.emplace(metadata::offsets_topic_name, parts.options.offsets_topic_replication_factor);
   config.internal_topics.emplace(metadata::transaction_topic_name,
                                  parts.options.transaction_state_log_replication_factor);
+  config.internal_topics.emplace(metadata::actor_history_topic_name, parts.options.offsets_topic_replication_factor);
   if (parts.options.has_schema_registry())
     config.internal_topics.emplace(metadata::schemas_topic_name, parts.options.offsets_topic_replication_factor);
   return config;

@@ -65,6 +65,7 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
   for (const auto& voter : options.voters)
     settings.voters.emplace_back(voter.node_id);
   settings.topic_defaults = std::make_shared<const metadata::topic_defaults>(parts.defaults);
+  settings.history_replicas = options.offsets_topic_replication_factor;
   settings.cache = cluster.cache;
   settings.gate = cluster.gate;
   settings.connect = [&system, listener = cluster.native_listener, clock = parts.ports.clock,

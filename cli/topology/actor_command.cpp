@@ -13,6 +13,7 @@
 #include "cli/topology/actor_adopt_command.hpp"
 #include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_delete_command.hpp"
+#include "cli/topology/actor_history_command.hpp"
 #include "cli/topology/actor_move_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
 #include "cli/topology/actor_wait_command.hpp"
@@ -247,6 +248,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   add("restart", "Restart every instance of an actor from its commits, failed ones too.",
       request_control<admin_requests::actor_control::restart>);
   add_actor_call_commands(*actor, chosen);
+  add_actor_history_command(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
   add_actor_delete_command(*actor, chosen);
   add_actor_adopt_command(*actor, chosen);

@@ -82,6 +82,12 @@ struct actor_definition {
 
   actor_causes causes = actor_causes::named;
 
+  // The cluster sets these with each change of the definition. DescribeConfigs returns them only if the request names
+  // their keys.
+  std::int64_t version = 0; ///< the first is 1; 0: it has not changed since before metadata.version 16
+  std::int64_t version_time_ms = 0;
+  std::string version_principal = {};
+
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
   bool states_default_timestamps = false;
@@ -130,9 +136,15 @@ constexpr std::string_view actor_paused_key = "paused";
 constexpr std::string_view actor_retiring_key = "retiring";
 constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
 constexpr std::string_view actor_incarnation_key = "incarnation";
+constexpr std::string_view actor_version_key = "version";
+constexpr std::string_view actor_version_time_key = "version.time.ms";
+constexpr std::string_view actor_version_principal_key = "version.principal";
+constexpr bool is_version_stamp(std::string_view key) {
+  return key == actor_version_key || key == actor_version_time_key || key == actor_version_principal_key;
+}
 constexpr bool is_actor_state(std::string_view key) {
   return key == actor_paused_key || key == actor_retiring_key || key == actor_restart_epoch_key
-         || key == actor_incarnation_key;
+         || key == actor_incarnation_key || is_version_stamp(key);
 }
 
 std::span<const config_option> actor_options();

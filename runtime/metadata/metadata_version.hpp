@@ -49,6 +49,8 @@ enum class metadata_level : std::int16_t {
   single_letters = 16,         ///< a replay's progress may name one dead letter
   stream_epochs = 16,          ///< the ids of server-sent events have leader epochs
   response_letters = 16,       ///< the dead letter of an http actor's response is that response as a record
+  actor_history = 16,          ///< actors have a version, and brokers write their definitions to a topic
+  selective_resets = 16,       ///< a commit may put repeated inputs before newer ones
   latest = 16,
 };
 

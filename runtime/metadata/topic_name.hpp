@@ -9,6 +9,8 @@ namespace troupe::metadata {
 
 constexpr std::string_view offsets_topic_name = "__consumer_offsets";
 constexpr std::string_view transaction_topic_name = "__transaction_state";
+/// See actor_history.hpp.
+constexpr std::string_view actor_history_topic_name = "__actor_history";
 /// An ordinary topic unless the built-in schema registry is on, because an external registry may use it.
 constexpr std::string_view schemas_topic_name = "_schemas";
 

@@ -25,6 +25,13 @@ constexpr traits_row traits_rows[] = {
       .is_restorable = false,
       .is_mirrored = false,
       .is_prunable = false}},
+    {actor_history_topic_name,
+     {.is_internal = true,
+      .is_always_synced = true,
+      .is_backed_up = false,
+      .is_restorable = false,
+      .is_mirrored = false,
+      .is_prunable = false}},
     {schemas_topic_name,
      {.is_always_synced = true, .is_backed_up_first = true, .gives_out_ids = true, .is_prunable = false}},
     // Kafka's own.

@@ -3,6 +3,7 @@
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/permission_text.hpp"
+#include "runtime/metadata/topic_name.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/wire/error_code.hpp"
 
@@ -13,6 +14,10 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
   const auto& node = environment_->security;
   if (!node || !node->acls())
     return true;
+  // The topic has the definitions of actors, so its readers are those who may list them, whatever the topics' ACLs say.
+  if (resource == acl_resource::topic && name == metadata::actor_history_topic_name
+      && (operation == acl_operation::read || operation == acl_operation::describe))
+    return authorize(acl_operation::describe_configs, acl_resource::cluster, {}, request);
   auto allows = [&](std::string_view subject) {
     return node->authorize(image_->security(), environment_->principal, operation, resource, subject, request);
   };

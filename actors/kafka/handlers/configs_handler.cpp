@@ -186,8 +186,11 @@ void describe_actor(const operation_context& context, const std::optional<std::v
   if (actor == actors.end())
     return;
   const auto names_keys = keys && !keys->empty();
+  auto is_listed = [](const auto& key) {
+    return key != metadata::actor_incarnation_key && !metadata::is_version_stamp(key);
+  };
   for (auto& [key, value] : actor->second)
-    if (is_wanted(keys, key) && (names_keys || key != metadata::actor_incarnation_key)) {
+    if (is_wanted(keys, key) && (names_keys || is_listed(key))) {
       auto& config = into.configs.emplace_back();
       config.name = key;
       config.value = metadata::masked_value(key, value);
@@ -253,6 +256,20 @@ error check_alteration(const session_options& options, const metadata::altered_r
   return problem != errc::none ? problem : check_cordons(options, wanted);
 }
 
+/// The history of an actor names the principal that this broker has authenticated, whatever the request says.
+void add_version_stamp(const operation_context& context, metadata::altered_resource& wanted) {
+  constexpr std::size_t principal_max_bytes = 1'000;
+  if (wanted.kind != resource_kind::actor || wanted.changes.empty()
+      || context.view.image->level() < metadata::metadata_level::actor_history)
+    return;
+  auto set = [&wanted](std::string_view key, std::string value) {
+    std::erase_if(wanted.changes, [key](const auto& one) { return one.key == key; });
+    wanted.changes.push_back({std::string{key}, metadata::config_operation::set, std::move(value)});
+  };
+  set(metadata::actor_version_time_key, std::to_string(context.environment.clock->wall().value()));
+  set(metadata::actor_version_principal_key, context.environment.principal.name.substr(0, principal_max_bytes));
+}
+
 template <class Request, class Response>
 class alter_operation final : public controller_operation<Response> {
 public:
@@ -263,6 +280,8 @@ public:
     for (auto& resource : what.resources)
       if (refusals_.emplace_back(check_alteration(*context.environment.options, resource)) != errc::none)
         resource = {resource.kind, resource.name, {}}; // keeps its place in the reply
+      else
+        add_version_stamp(context, resource);
     this->ask(context, std::move(what), alter_timeout_ms);
   }
 

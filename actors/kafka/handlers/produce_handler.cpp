@@ -136,7 +136,8 @@ private:
     auto [partition, code] = find_replica_here(context.view, match, part.index); // who led it passes it on
     if (acks_ < -1 || acks_ > 1)
       code = errc::invalid_required_acks;
-    else if (match.topic && metadata::is_internal_topic(match.topic->name))
+    else if (match.topic && metadata::is_internal_topic(match.topic->name)
+             && !context.environment.principal.is_internal)
       code = errc::invalid_topic;
     else if (code == errc::none && !part.records)
       code = errc::invalid_record;

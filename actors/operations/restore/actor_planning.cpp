@@ -13,6 +13,9 @@ bool has_same_definition(metadata::actor_definition one, const metadata::actor_d
   one.paused = other.paused;
   one.restart_epoch = other.restart_epoch;
   one.incarnation = other.incarnation;
+  one.version = other.version;
+  one.version_time_ms = other.version_time_ms;
+  one.version_principal = other.version_principal;
   return one == other;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/instance/instance.hpp"
+#include "actors/worker/placement/history_recorder.hpp"
 #include "actors/worker/placement/member_evictor.hpp"
 #include "actors/worker/placement/ownership.hpp"
 #include "actors/worker/placement/placed_actor.hpp"
@@ -102,8 +103,10 @@ private:
       directory_->set_topics(std::make_shared<const topic_catalog>(
           topic_catalog{image_, settings_.topic_defaults, settings_.node, settings_.is_broker}));
     const auto& delta = *update.delta;
-    if (settings_.is_broker)
+    if (settings_.is_broker) {
       adopter_.follow(image_, delta);
+      history_.follow(image_, delta);
+    }
     has_unread_definitions_ |= delta.everything || delta.actors || delta.cluster;
     if (!is_pausing_ || delta.everything || delta.cluster)
       follow_definitions();
@@ -408,6 +411,7 @@ private:
     return connect(std::nullopt);
   };
   topic_adopter adopter_{self_, connect_as_node_};
+  history_recorder history_{self_, {settings_.node, settings_.history_replicas, connect_as_node_}};
   std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();
   read_router reads_{self_, settings_.node, settings_.gate, settings_.board,
                      [this](const std::string& actor) { return running_actor(actor); }};

@@ -45,7 +45,8 @@ struct worker_settings {
   std::shared_ptr<const metadata::topic_defaults> topic_defaults{}; ///< null: the limits of topics are unknown
   /// Of an actor of a built-in type, also of one that this node does not run.
   std::function<std::optional<handler_traits>(const metadata::actor_definition&)> builtin_traits{};
-  std::string program_version{}; ///< see application::set_version()
+  std::string program_version{};     ///< see application::set_version()
+  std::int32_t history_replicas = 1; ///< of the topic with the actors' definitions
 };
 
 caf::actor spawn_worker(caf::actor_system& system, worker_settings settings);

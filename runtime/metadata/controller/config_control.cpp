@@ -221,6 +221,31 @@ std::int64_t incarnation_after(draft& decision, const config_overrides& before, 
   return static_cast<std::int64_t>(1 + decision.random().below(incarnations));
 }
 
+config_overrides without_actor_state(config_overrides configs) {
+  std::erase_if(configs, [](const auto& one) { return is_actor_state(one.first); });
+  return configs;
+}
+
+/// The configs to store. Each change of the definition is a new version, with the time and the principal that the
+/// broker has added to the request. A restore brings the number of a new actor along.
+config_overrides with_version(const config_overrides& before, actor_definition wanted, metadata_level level) {
+  auto after = to_configs(wanted);
+  if (level < metadata_level::actor_history || without_actor_state(after) == without_actor_state(before)) {
+    std::erase_if(after, [](const auto& one) { return is_version_stamp(one.first); });
+    for (const auto& [key, value] : before)
+      if (is_version_stamp(key))
+        after[key] = value;
+    return after;
+  }
+  if (before.empty()) {
+    wanted.version = std::max<std::int64_t>(wanted.version, 1);
+  } else {
+    const auto stored = before.find(actor_version_key);
+    wanted.version = (stored == before.end() ? 0 : to_int64(stored->second).value_or(0)) % INT64_MAX + 1;
+  }
+  return to_configs(wanted);
+}
+
 } // namespace
 
 error config_control::alter_topic(const altered_resource& wanted) {
@@ -361,6 +386,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
   auto after = changed(owner, wanted);
   if (!after)
     return std::move(after).error();
+  if (std::ranges::all_of(*after, [](const auto& one) { return is_version_stamp(one.first); }))
+    after->clear();
   if (!after->empty()) {
     auto actor = parse_actor(wanted.name, *after);
     if (!actor)
@@ -383,7 +410,7 @@ error config_control::alter_actor(const altered_resource& wanted) {
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     actor->incarnation = incarnation_after(into(), owner.current, *actor);
-    after = to_configs(*actor);
+    after = with_version(owner.current, std::move(*actor), image().level());
   }
   if (*after == owner.current)
     return {};
