@@ -12,7 +12,7 @@ namespace troupe::application_support {
 
 namespace {
 
-result<void> read_changelog(admin_client& admin, committed_state& state, bool is_stopped, const std::string& prefix) {
+result<void> read_changelog(admin_client& admin, committed_state& state, bool is_stopped, const row_filter& keeps) {
   const auto& topic = state.changelog->name;
   auto ends = is_stopped ? settled_ends(admin, topic) : admin.list_offsets(topic, admin_client::latest, true);
   if (!ends)
@@ -24,8 +24,8 @@ result<void> read_changelog(admin_client& admin, committed_state& state, bool is
       state.ends[input.partition] = std::max(state.ends[input.partition], mark->end);
   for (const auto& [partition, end] : state.ends) {
     auto& rows = state.rows.emplace_back();
-    auto apply = [&rows, &prefix](const client::received_record& record) {
-      if (std::string key{record.key.value_or("")}; record.value && key.starts_with(prefix))
+    auto apply = [&rows, &keeps](const client::received_record& record) {
+      if (std::string key{record.key.value_or("")}; record.value && (!keeps || keeps(key)))
         rows[std::move(key)] = *record.value;
       else
         rows.erase(key);
@@ -92,7 +92,7 @@ result<admin_client::partition_offsets> settled_ends(admin_client& admin, const 
 std::string move_transaction(const std::string& actor) { return actor + "-move"; }
 
 result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped,
-                                             const std::string& prefix) {
+                                             const row_filter& keeps) {
   auto changelog = topic_if_any(admin, metadata::changelog_topic(name));
   if (!changelog)
     return fail(std::move(changelog));
@@ -107,9 +107,18 @@ result<committed_state> read_committed_state(admin_client& admin, const std::str
   committed_state state{std::move(*commits), std::move(*changelog)};
   if (worker::has_lost_changelog(state.changelog ? state.changelog->id : topic_id{}, state.commits))
     return fail(errc::not_found, "its state is lost, because its changelog was deleted");
-  return (state.changelog ? read_changelog(admin, state, is_stopped, prefix) : result<void>{}).map([&] {
+  return (state.changelog ? read_changelog(admin, state, is_stopped, keeps) : result<void>{}).map([&] {
     return std::move(state);
   });
+}
+
+result<void> check_no_pending_repeats(const std::string& name, const client::offset_map& commits) {
+  auto has_repeats = [](const auto& one) { return worker::parse_input_mark(one.second.metadata).repeats_end > 0; };
+  if (std::ranges::none_of(commits, has_repeats))
+    return {};
+  return fail(errc::busy,
+              "the actor has yet to rebuild the keys of an earlier reset: let it run until `troupe actor wait " + name
+                  + "` returns");
 }
 
 client::offset_map with_marks(client::offset_map commits, const admin_client::topic_info& changelog,

@@ -28,10 +28,14 @@ struct committed_state {
 
 /// The transactional id of a rescale or a rename.
 std::string move_transaction(const std::string& actor);
-/// With `is_stopped`, first aborts the transactions of instances that were killed. It keeps only the rows whose keys
-/// start with `prefix`.
+/// Whether to keep the row with this key of a changelog. It runs on another thread, while its caller waits.
+using row_filter = std::function<bool(std::string_view)>;
+/// With `is_stopped`, first aborts the transactions of instances that were killed. Without `keeps`, it keeps all rows.
 result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped,
-                                             const std::string& prefix = {});
+                                             const row_filter& keeps = {});
+/// Error: busy while inputs that a reset of some keys has repeated are yet to be handled. They would lose their place
+/// before the newer records.
+result<void> check_no_pending_repeats(const std::string& name, const client::offset_map& commits);
 /// Makes each commit name the end of its instance's changelog partition.
 client::offset_map with_marks(client::offset_map commits, const admin_client::topic_info& changelog,
                               admin_client::partition_offsets ends, const atomic_write::written_ends& written);

@@ -16,7 +16,8 @@ std::string retry_row_key(std::string_view row_key) {
 
 result<committed_state> read_call_rows(admin_client& admin, const std::string& actor, bool is_stopped) {
   static_assert(worker::call_retry_table.starts_with(worker::call_table));
-  return read_committed_state(admin, actor, is_stopped, std::string{worker::call_table});
+  return read_committed_state(admin, actor, is_stopped,
+                              [](std::string_view key) { return key.starts_with(worker::call_table); });
 }
 
 std::vector<listed_call> calls_in(const committed_state& state,

@@ -9,6 +9,7 @@
 #include "cli/common/offsets.hpp"
 #include "cli/config/actor_permissions.hpp"
 #include "cli/topic/discard_prompt.hpp"
+#include "cli/topology/selective_reset_command.hpp"
 
 namespace troupe::command {
 
@@ -23,6 +24,7 @@ struct actor_recovery_arguments {
   std::string where = "beginning";
   bool keeps_offsets = false;
   bool is_confirmed = false;
+  selection_arguments selection;
 };
 
 operations::discard_list skip_discards(admin_client& admin, const std::string& name,
@@ -95,6 +97,13 @@ void show_actor_reset(const actor_recovery_arguments& arguments, const streams& 
 }
 
 int reset_actor_state(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
+  if (arguments.selection.is_given())
+    return reset_actor_selection({.name = arguments.name,
+                                  .selection = arguments.selection,
+                                  .is_json = arguments.is_json,
+                                  .is_dry_run = arguments.only_shows,
+                                  .is_confirmed = arguments.is_confirmed},
+                                 to, admin);
   auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
@@ -140,8 +149,11 @@ void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
   auto reset = add_listing_command(
       actor, chosen, "reset",
       "Delete an actor's state and move its input offsets, by default to the beginning. Its outputs stay,\n"
-      "and are written again. The actor is paused for a moment.",
-      "  troupe actor reset counter --yes\n  troupe actor reset counter --to end --dry-run\n", reset_actor_state);
+      "and are written again. The actor is paused for a moment. With --key, --where, --from or --until, it\n"
+      "handles only those inputs again.",
+      "  troupe actor reset counter --yes\n  troupe actor reset counter --to end --dry-run\n"
+      "  troupe actor reset counter --key ada --key bob\n",
+      reset_actor_state);
   for (const auto& added : {skip, reset}) {
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
     added->add_flag("--dry-run", added.arguments->only_shows, "Show what would change, and change nothing");
@@ -158,10 +170,11 @@ void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
                                  "beginning, end, an offset, @MILLISECONDS or @2026-01-31T12:00:00Z for a time, or the "
                                  "last N of each partition: --to=-N")
                     ->type_name("WHERE");
-  reset
-      ->add_flag("--keep-offsets", reset.arguments->keeps_offsets,
-                 "Continue at the committed offsets, with empty stores")
-      ->excludes(where);
+  auto* keeps_offsets = reset
+                            ->add_flag("--keep-offsets", reset.arguments->keeps_offsets,
+                                       "Continue at the committed offsets, with empty stores")
+                            ->excludes(where);
+  reset.arguments->selection.add_to(*reset.app, {where, keeps_offsets});
   reset->add_flag("-y,--yes", reset.arguments->is_confirmed, "Discard the state without asking");
 }
 

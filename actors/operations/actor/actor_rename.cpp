@@ -41,7 +41,12 @@ public:
     actor->incarnation = *incarnation;
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
-    auto checked = check_new_name().and_then([&] { return find_copied_roles(*actor); });
+    auto checked = fetch_group_commits(admin_, from_, false)
+                       .and_then([&](const auto& commits) {
+                         return application_support::check_no_pending_repeats(from_, commits);
+                       })
+                       .and_then([&] { return check_new_name(); })
+                       .and_then([&] { return find_copied_roles(*actor); });
     auto paused =
         checked.and_then([&] { return check_may_move_replays(is_dry_run); })
             .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })

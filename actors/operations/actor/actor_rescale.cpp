@@ -264,6 +264,9 @@ private:
     auto state = application_support::read_committed_state(admin_, name_, is_stopped);
     if (state && !state->changelog)
       return fail(errc::not_found, "its changelog was deleted");
+    if (auto settled = state ? application_support::check_no_pending_repeats(name_, state->commits) : result<void>{};
+        !settled)
+      return settled;
     auto planned = state.and_then(
         [this](const application_support::committed_state& found) { return plan_rescale(found.rows, choices_); });
     if (!planned)

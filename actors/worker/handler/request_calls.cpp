@@ -82,7 +82,7 @@ void warn_of_refused_reply(call_state& state, std::string_view topic) {
 /// A refused topic does not fail the record, or any writer of the input could block the actor with a header.
 std::optional<std::string_view> reply_topic(call_state& state) {
   const auto topic = state.record->header(reply_to_header);
-  if (!topic)
+  if (!topic || state.record->header(repeat_header)) // its sender has had the reply to the original
     return std::nullopt;
   if (!takes_replies(state, *topic)) {
     warn_of_refused_reply(state, *topic);

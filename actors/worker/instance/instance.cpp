@@ -14,6 +14,7 @@
 #include "actors/worker/instance/state_checks.hpp"
 #include "actors/worker/instance/step_driver.hpp"
 #include "actors/worker/instance/task_runner.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/instance/instance_offsets.hpp"
 #include "runtime/worker/instance/restore_progress.hpp"
@@ -186,6 +187,8 @@ private:
     auto commit = offsets_.positions();
     for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
       intake_->partition(input).resume(commit.at(input));
+    if (!put_repeats_first())
+      return;
     rescale_.load(commit);
     auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
     for (const auto& [input, position] : commit) {
@@ -220,6 +223,23 @@ private:
       return fail_in_state(from.error());
     restore_reader_ = read({*from});
     watch_restore();
+  }
+
+  /// A reset has forgotten the state of some keys, and no newer record may be handled before their inputs have rebuilt
+  /// it. Terminates the instance if it cannot read those.
+  bool put_repeats_first() {
+    const auto repeats = offsets_.pending_repeats();
+    if (!repeats)
+      return true;
+    const client::named_partition replays{actor_.replay_topic, repeats->first};
+    if (!intake_ || !settings_.partitions.contains(replays)) {
+      quit("a reset of some keys has left their inputs in topic '"
+           + metadata::owned_topic(actor_.definition.name, metadata::topic_role::replay)
+           + "', which the actor cannot read: it needs Read on that topic; if that was deleted, " + reset_hint());
+      return false;
+    }
+    intake_->give_precedence(replays, repeats->second);
+    return true;
   }
 
   std::string reset_hint() const {
@@ -433,6 +453,9 @@ private:
 
   void commit(const client::offset_map& offsets) {
     offsets_.move_to(offsets, progress_.marks(state()), intake_.get());
+    if (const auto repeats = offsets_.pending_repeats();
+        repeats && offsets_.positions().at({actor_.replay_topic, repeats->first}).next >= repeats->second)
+      offsets_.note_repeats_handled();
     write_changes();
     awaits_changelog_ = !writer_.is_idle(); // the offsets' metadata has the end of the changelog
     if (!awaits_changelog_)

@@ -60,7 +60,10 @@ std::shared_ptr<intake> make_intake(const instance_settings& instance) {
   settings.needs_rounds = instance.image && (!instance.tables.empty() || (inputs > 1 && needs_order));
   settings.max_wait_ms = actor.definition.wait_limit_ms();
   settings.peers = peer_wait_of(instance, inputs);
-  const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (has_several_topics && inputs > 1);
+  // A reset of some keys needs the intake to put their inputs first.
+  const auto may_get_repeats = !actor.replay_topic.empty() && may_store_by_key(traits);
+  const auto is_needed =
+      actor.has_repartition_topic() || may_get_repeats || settings.needs_rounds || (has_several_topics && inputs > 1);
   return is_needed && !settings.partitions.empty() ? std::make_shared<intake>(settings) : nullptr;
 }
 

@@ -14,6 +14,18 @@ void instance_offsets::load(client::offset_map committed, const client::partitio
   }
 }
 
+std::optional<std::pair<partition_id, offset>> instance_offsets::pending_repeats() const {
+  for (const auto& [input, mark] : marks_)
+    if (mark.repeats_end > 0)
+      return std::pair{input.partition, offset{mark.repeats_end}};
+  return std::nullopt;
+}
+
+void instance_offsets::note_repeats_handled() {
+  for (auto& [input, mark] : marks_)
+    mark.repeats_end = 0;
+}
+
 void instance_offsets::note_step(const handler_step& step) {
   if (!step.cursor)
     return;
@@ -60,6 +72,7 @@ input_mark instance_offsets::mark(const client::named_partition& input, const cr
   mark.unread = own.unread;
   mark.lanes = own.lanes;
   mark.time = own.time;
+  mark.repeats_end = own.repeats_end;
   mark.failed_asks = own.failed_asks;
   mark.incarnations = own.incarnations;
   mark.answered = own.answered > next.value() ? own.answered : 0;

@@ -21,6 +21,12 @@ public:
   /// Whether its offset is a placeholder.
   bool is_unread(const client::named_partition& input) const { return marks_.at(input).unread; }
 
+  /// While the repeated inputs of a reset must be handled before any other: their partition of NAME-replay, and where
+  /// they end.
+  std::optional<std::pair<partition_id, offset>> pending_repeats() const;
+  /// With the first commit that covers them, the marks no longer name them.
+  void note_repeats_handled();
+
   /// Notes which asks have failed. That becomes part of the marks with the next move_to().
   void note_step(const handler_step& step);
   /// The partition was truncated, so other records may get the offsets from `next` on.

@@ -61,6 +61,12 @@ bool is_handled_ahead(const lane_offsets& lanes, const client::received_record& 
   return found != lanes.end() && forwarded.offset.value() < found->second;
 }
 
+bool is_covered_by_lanes(const lane_offsets& lanes, partition_id partition, const client::received_record& record) {
+  return std::ranges::any_of(lanes, [&](const auto& lane) {
+    return record.offset.value() < lane.second && is_in_input_lane(lane.first, partition, record);
+  });
+}
+
 std::string with_lanes_up_to(const std::string& metadata, offset end) {
   auto mark = parse_input_mark(metadata);
   if (std::ranges::all_of(mark.lanes, [end](const auto& lane) { return lane.second <= end.value(); }))
@@ -194,9 +200,7 @@ void input_lanes::set_limit(std::optional<offset> limit, bool is_first_stage) {
 bool input_lanes::is_handled(const client::received_record& record) const {
   if (settings_.is_repartition)
     return is_handled_ahead(committed_lanes_, record);
-  return std::ranges::any_of(committed_lanes_, [&](const auto& lane) {
-    return record.offset.value() < lane.second && is_in_input_lane(lane.first, settings_.input.partition, record);
-  });
+  return is_covered_by_lanes(committed_lanes_, settings_.input.partition, record);
 }
 
 input_lane& input_lanes::lane_of(const client::received_record& record, const record_origin& origin) {

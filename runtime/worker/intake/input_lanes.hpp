@@ -25,6 +25,9 @@ std::int64_t lane_of_all_but_asks(std::string_view actor);
 /// Whether a commit with these lanes covers a record of the repartition topic.
 bool is_handled_ahead(const lane_offsets& lanes, const client::received_record& forwarded);
 
+/// Whether a commit of an input's partition, with these lanes, covers its record: it was handled or forwarded.
+bool is_covered_by_lanes(const lane_offsets& lanes, partition_id partition, const client::received_record& record);
+
 /// The metadata of a commit, for a partition that has lost its records from `end` on.
 std::string with_lanes_up_to(const std::string& metadata, offset end);
 

@@ -36,11 +36,20 @@ intake::intake(const intake_settings& settings)
   forget_rounds();
 }
 
+bool intake::has_precedence() const {
+  if (!precedence_)
+    return false;
+  const auto& lane = partitions_[precedence_->partition].lanes().front();
+  return (lane.size() > 0 ? offset{lane[0].offset} : lane.read) < precedence_->end;
+}
+
 template <class Visit>
 void intake::for_each_head(const Visit& visit) const {
+  const auto holds_others = has_precedence();
   for (std::uint32_t number = 0; number < partitions_.size(); ++number)
     for (lane_address at{number, 0}; const auto& lane : partitions_[number].lanes()) {
-      if (lane.size() > 0 && !partitions_[number].is_forwarding(lane))
+      const auto is_held = holds_others && number != precedence_->partition;
+      if (lane.size() > 0 && !partitions_[number].is_forwarding(lane) && !is_held)
         visit(at, lane);
       ++at.lane;
     }

@@ -55,6 +55,9 @@ public:
   void add_end(const client::named_partition& input, offset next);
   void truncate(const client::named_partition& input, offset next);
 
+  /// No record of another partition is handled before those of `input` up to `end`. Forwarding goes on.
+  void give_precedence(const client::named_partition& input, offset end) { precedence_ = {index_of_.at(input), end}; }
+
   /// The records to handle next; nothing if there are none, or if they have to wait.
   std::optional<input_slice> take(steady_instant now);
   /// The records to forward next. They wait for nothing.
@@ -107,6 +110,10 @@ private:
     std::vector<offset> ends;
     steady_instant added;
   };
+  struct precedence {
+    std::size_t partition = 0;
+    offset end;
+  };
   struct contest {
     std::optional<lane_address> first;        ///< the lane that goes next
     const input_lane::item* second = nullptr; ///< the next record of another lane
@@ -115,7 +122,9 @@ private:
 
   input_lane& lane_at(lane_address lane) { return partitions_[lane.partition].lanes()[lane.lane]; }
   const input_lane::item& head_of(lane_address lane) const { return partitions_[lane.partition].lanes()[lane.lane][0]; }
-  /// Calls visit(lane_address, const input_lane&) for each lane that has records to handle.
+  /// Whether the records that give_precedence() has named are not all taken yet.
+  bool has_precedence() const;
+  /// Calls visit(lane_address, const input_lane&) for each lane that has records to handle, and is not held back.
   template <class Visit>
   void for_each_head(const Visit& visit) const;
   bool awaits_peers(lane_address lane) const;
@@ -145,6 +154,7 @@ private:
   std::size_t forwarding_turn_ = 0;
   intake_round last_round_;
   std::deque<barrier> barriers_;
+  std::optional<precedence> precedence_;
   std::optional<lane_address> untimed_;
   std::optional<lane_address> being_timed_;
   bool is_waiting_ = false;

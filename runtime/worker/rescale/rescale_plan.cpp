@@ -1,10 +1,9 @@
 #include "runtime/worker/rescale/rescale_plan.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/worker/asks/state_read.hpp"
-#include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/placement/homes.hpp"
-#include "runtime/worker/state/binary_store.hpp"
+#include "runtime/worker/rescale/row_owner.hpp"
 #include "runtime/worker/state/sized_text.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/time_rows.hpp"
@@ -50,23 +49,12 @@ private:
   }
 
   /// The key that a row moves with; nothing if it belongs to its instance.
-  std::optional<std::string_view> owner_of(std::string_view table, std::string_view key) {
-    if (table == timer_table || table == event_timer_table)
-      return key;
-    if (table == named_timer_table || table == named_event_timer_table || table == request_table || table == call_table
-        || table == result_table || table.starts_with(window_table_prefix) || table.starts_with(join_table_prefix))
-      return split_sized(key).text;
-    if (table.starts_with(expiry_table_prefix))
-      table.remove_prefix(expiry_table_prefix.size());
-    if (table == call_retry_table)
-      return split_sized(key).text;
-    if (table == default_store || table == binary_store)
-      return key;
-    if (table.starts_with(reserved_table_prefix))
-      return std::nullopt;
-    const std::string store{table};
+  std::optional<std::string_view> owner_of(const row_owner& row) {
+    if (!row.named_store)
+      return row.key;
+    const std::string store{*row.named_store};
     if (choices_.moved_stores.contains(store))
-      return key;
+      return row.key;
     if (!choices_.left_stores.contains(store))
       undecided_stores_.insert(store);
     return std::nullopt;
@@ -79,7 +67,7 @@ private:
       auto& common = common_rows_[row.first];
       common = std::max(common, row.second);
     }
-    const auto owner = owner_of(table, row_key.substr(std::min(row_key.size(), table.size() + 1)));
+    const auto owner = owner_of(owner_of_row(row_key));
     if (owner && home_of(*owner, choices_.instances) != instance) {
       auto& stray = strays_[row_key];
       stray.owner = *owner;
