@@ -4,6 +4,8 @@
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
 
+#include <troupe/messages.hpp>
+
 #include <algorithm>
 
 #include <nlohmann/json.hpp>
@@ -51,6 +53,8 @@ std::string record_event(partition_id partition, const client::received_record& 
   append_value_member(record.value, out.append(1, ','));
   out += ",\"headers\":[";
   for (const auto& header : record.headers()) {
+    if (header.key == cause_header) // it names actors and topics that a browser need not know
+      continue;
     append_bytes_member("key", header.key, out.append(out.back() == '[' ? "{" : ",{"));
     append_bytes_member("value", header.value, out.append(1, ','));
     out += '}';

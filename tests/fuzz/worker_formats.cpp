@@ -4,6 +4,7 @@
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/calls/call_schedule.hpp"
+#include "runtime/worker/causes/cause.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
@@ -78,6 +79,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     forwarded.raw_headers = header;
     CHECK(worker::origin_of(forwarded) == origin && origin->lane <= worker::unordered_lane);
   }
+  if (const auto cause = worker::parse_cause(text))
+    CHECK(worker::parse_cause(encode_cause(*cause)) == cause);
+  const auto result = worker::parse_result(text);
+  CHECK(result.type.size() + result.value.size() + result.cause.size() <= text.size());
   restore_and_drain(text);
   CHECK(worker::parse_call(encode_call(worker::parse_call(text))) == worker::parse_call(text));
   const auto failure = codec<call_failed>::decode(text);

@@ -78,6 +78,7 @@ void call_state::end_call() {
   record_time_ms.reset();
   timer_due_ms.reset();
   key.reset();
+  stored_cause.reset();
   idempotent_key.clear();
   deferred.clear();
   awaited_until_ms = 0;

@@ -7,6 +7,7 @@
 
 #include "actors/worker/any_thread/actor_directory.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
+#include "actors/worker/handler/output_causes.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
@@ -145,6 +146,7 @@ struct current_call {
   std::optional<std::int64_t> timer_due_ms;        ///< of a stored timer, by the clock that it was set for
   std::optional<std::string_view> key;             ///< of the record, timer or window
   std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
+  std::optional<std::string> stored_cause;         ///< of a timer, window or result; see output_causes.hpp
   bool is_migrating = false;
   bool follows_commit = false; ///< it is committed(), which may not send
   bool deletes_entity = false;
@@ -214,6 +216,7 @@ public:
 
   const call_settings settings;
   call_progress progress;
+  output_causes causes;
 
   // The state.
   state_store stores;

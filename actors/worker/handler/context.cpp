@@ -43,10 +43,12 @@ context::timer_id add_timer(worker::call_state& state, std::chrono::milliseconds
     worker::throw_instance_fault<std::length_error>(state.stores, "an instance may have at most "
                                                                       + std::to_string(worker::timers_max) + " timers");
   // The timers of a CAF actor run in its host, between the actor's turns.
-  auto run = [&progress = state.progress, action = std::move(action)](context& in) {
-    const auto was_between_turns = progress.is_between_turns.exchange(false);
+  auto run = [&state, cause = state.causes.to_store(state, worker::cause_kind::timer),
+              action = std::move(action)](context& in) {
+    const auto was_between_turns = state.progress.is_between_turns.exchange(false);
+    state.stored_cause = worker::cause_of_timer(cause, state.wall_ms());
     action(in);
-    progress.is_between_turns = was_between_turns;
+    state.progress.is_between_turns = was_between_turns;
   };
   return state.timers.add(state.monotonic_ms() + delay.count(), period_ms, std::move(run));
 }
@@ -138,6 +140,8 @@ decode_error::decode_error(std::string_view expected, std::string_view data, std
       expected_(expected) {}
 
 std::optional<std::string_view> message::header(std::string_view name) const {
+  if (record_.raw_headers.find(name) == std::string_view::npos) // saves decoding them
+    return std::nullopt;
   std::optional<std::string_view> last;
   for (const auto& one : headers())
     if (one.key == name)
@@ -291,6 +295,7 @@ void context::send(std::string_view topic, const outgoing_message& what) {
   auto record = worker::to_record(what);
   if (state_->record != nullptr)
     pass_trace(*state_->record, record);
+  state_->causes.mark(*state_, record);
   state_->time().outputs.apply(*state_, topic, record);
   if (state_->record != nullptr)
     state_->event_time().note_output(worker::event_instant{record.timestamp.value()});
@@ -317,7 +322,9 @@ void context::dead_letter(const outgoing_message& record, std::string_view error
   const auto incarnation = std::to_string(actor.incarnation);
   if (actor.incarnation != worker::unrecorded_incarnation)
     letter.headers.push_back({worker::incarnation_header, incarnation});
-  state_->outputs.add_own_letter(actor.dead_letter_topic, worker::to_record(letter));
+  auto sent = worker::to_record(letter);
+  state_->causes.mark(*state_, sent);
+  state_->outputs.add_own_letter(actor.dead_letter_topic, std::move(sent));
 }
 
 void context::dead_letter(const message& record, std::string_view error) {

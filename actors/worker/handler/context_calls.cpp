@@ -85,7 +85,8 @@ std::string context::call_encoded(std::string_view task, std::string_view argume
       .deadline_ms = now() + worker::bounded_delay(options.deadline).count(),
       .task = std::string{task},
       .argument = std::string{argument},
-      .returns_argument = state_->type != nullptr && state_->type->tasks().find(task)->second.options.returns_argument};
+      .returns_argument = state_->type != nullptr && state_->type->tasks().find(task)->second.options.returns_argument,
+      .cause = state_->causes.to_store(*state_, worker::cause_kind::call)};
   worker::require_stored(state_->stores, calls.set(worker::sized(caller, id), encode_call(made)));
   state_->has_new_replies = true;
   return id;

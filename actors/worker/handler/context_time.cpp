@@ -76,15 +76,17 @@ void context::schedule_encoded(std::string_view key, const timer_time& when, std
                       + ", which calls another entity and may create it: use context.schedule_named() for a second "
                         "timer, or context.tell() for another entity");
   auto& time = state_->time();
+  const auto cause = state_->causes.to_store(*state_, worker::cause_kind::timer);
   if (const auto* event = std::get_if<event_time>(&when)) {
     watermark(); // starts it
     time.call.is_event = true;
-    return worker::require_stored(state_->stores, time.tables.schedule({key, name}, worker::event_instant{event->ms}));
+    return worker::require_stored(state_->stores,
+                                  time.tables.schedule({key, name}, worker::event_instant{event->ms}, cause));
   }
   const auto* wall = std::get_if<wall_time>(&when);
   const worker::wall_instant due{
       wall != nullptr ? wall->ms : now() + worker::bounded_delay(std::get<std::chrono::milliseconds>(when)).count()};
-  worker::require_stored(state_->stores, time.tables.schedule({key, name}, due));
+  worker::require_stored(state_->stores, time.tables.schedule({key, name}, due, cause));
 }
 
 void context::schedule_named(std::string_view name, const timer_time& when) { schedule_encoded(key(), when, name); }

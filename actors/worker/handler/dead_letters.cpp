@@ -7,6 +7,7 @@
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/requests.hpp"
+#include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/failures/incarnations.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/time/window_table.hpp"
@@ -30,6 +31,7 @@ struct dead_letter {
   outgoing_message record;
   std::vector<std::pair<std::string_view, std::string>> origin;
   bool is_for_own_key = true;
+  const message* input = nullptr; ///< null: it is for the current timer, window or result
 };
 
 /// It gets a new timestamp, so that retention counts from the failure.
@@ -52,7 +54,12 @@ client::new_record finished_letter(call_state& state, dead_letter letter, const 
   letter.record.timestamp = no_timestamp.value();
   for (const auto& [name, value] : letter.origin)
     letter.record.headers.push_back({name, value});
-  return to_record(letter.record);
+  auto record = to_record(letter.record);
+  if (letter.input != nullptr)
+    state.causes.mark_letter(state, *letter.input, record);
+  else
+    state.causes.mark(state, record);
+  return record;
 }
 
 bool send_letter(call_state& state, dead_letter letter, const failed_record& failure) {
@@ -104,7 +111,8 @@ dead_letter letter_of(const call_state& state, const message& input) {
            {"troupe.origin.offset", std::to_string(input.offset())},
            {"troupe.origin.timestamp", std::to_string(input.timestamp())}},
           !input.header(ask_header) && !must_repartition(state.settings, input)
-              && !is_foreign(state.settings, input.key())};
+              && !is_foreign(state.settings, input.key()),
+          &input};
 }
 
 dead_letter letter_of(call_state& state, const due_row& due) {
@@ -188,10 +196,10 @@ void undecodable_log::report(call_state& state) {
 
 outgoing_message result_record(const due_row& due) {
   const auto [key, id] = split_sized(due.key);
-  const auto [type, value] = split_sized(std::string_view{due.value}.substr(std::min(time_bytes, due.value.size())));
-  outgoing_message record{key, value, {{call_header, id}}};
-  if (!type.empty())
-    record.headers.push_back({type_header, type});
+  const auto result = parse_result(due.value);
+  outgoing_message record{key, result.value, {{call_header, id}}};
+  if (!result.type.empty())
+    record.headers.push_back({type_header, result.type});
   return record;
 }
 

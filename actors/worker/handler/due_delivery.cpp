@@ -21,6 +21,16 @@ window::parts window_parts_of(const due_row& due) {
           row.value};
 }
 
+std::string stored_cause_of(const due_row& due) {
+  if (due.is_result())
+    return std::string{parse_result(due.value).cause};
+  if (!due.is_window())
+    return cause_of_timer(due.timer_cause(), due.due_ms());
+  const auto row = parse_window({due.key, due.value});
+  const auto end_ms = has_sessions(*due.table) ? row.end_ms + 1 : row.end_ms;
+  return encode_reason({.kind = cause_kind::window, .window = {row.start_ms, end_ms, key_digest(row.key)}});
+}
+
 std::string first_input_of(const metadata::actor_definition& actor) {
   return actor.inputs.empty() ? "" : actor.inputs.front();
 }
@@ -158,6 +168,7 @@ void due_delivery::fire(due_row due, handler_step& step) {
   state_.progress.timer.store(id, std::memory_order_relaxed);
   state_.progress.is_ask.store(false, std::memory_order_relaxed);
   time_.tables.waiting().begin(due);
+  state_.stored_cause = stored_cause_of(due);
   if (auto dead = step.request.dead_timers.find(id); dead != step.request.dead_timers.end()) {
     step.result.timers_dead_lettered += give_up(state_, due, dead->second) ? 1U : 0U;
     step.result.given_up_timer = id;
@@ -207,6 +218,7 @@ void due_delivery::give_up_row(const failed_record& failure, handler_step& step)
   state_.roll_back();
   const auto& row = state_.held_row;
   row.table->erase(row.key);
+  state_.stored_cause = stored_cause_of(row);
   state_.outputs.set_origin(origin_of_timer(row.id()));
   step.result.timers_dead_lettered += give_up(state_, row, failure) ? 1U : 0U;
 }
@@ -245,6 +257,7 @@ void due_delivery::call_handler(const due_row& due) {
 
 void due_delivery::fire_replayed(const message& letter) {
   expire();
+  state_.stored_cause = cause_in_headers(letter);
   auto time_in = [&](std::string_view name) {
     return std::max<std::int64_t>(strings::to_number<std::int64_t>(letter.header(name).value_or("")).value_or(0), 0);
   };

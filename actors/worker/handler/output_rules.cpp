@@ -57,6 +57,14 @@ std::size_t least_batch_bytes(const client::new_record& output) {
   return record::position::records + with_length(size_bytes);
 }
 
+/// A record that fits only without its cause is worth more than the cause, which is its last header.
+void drop_cause_that_overflows(const topic_limits& limits, client::new_record& output) {
+  if (!limits.batch_bytes || output.headers.empty() || output.headers.back().key != cause_header)
+    return;
+  if (std::cmp_greater(least_batch_bytes(output), *limits.batch_bytes))
+    output.headers.pop_back();
+}
+
 void check_contents(const topic_limits& limits, std::string_view topic, const client::new_record& output) {
   if (limits.needs_key && !output.key)
     throw refused_output{topic, "it is compacted, so each record needs a key"};
@@ -163,6 +171,7 @@ void output_rules::apply(const call_state& call, std::string_view topic, client:
   static const topic_rules unknown;
   const auto found = topics_.find(topic);
   const auto& rules = found != topics_.end() ? found->second : unknown;
+  drop_cause_that_overflows(rules.likely, output);
   check_contents(rules.known, topic, output);
 
   if (const auto inherited = inherited_time(call, output)) {

@@ -23,7 +23,10 @@ void record_steps::adopt(bool holds_records) {
   events_.adopt(*handler_, traits_);
 }
 
-void record_steps::begin_step() { state_.time().outputs.follow(state_.settings); }
+void record_steps::begin_step() {
+  state_.time().outputs.follow(state_.settings);
+  state_.causes.follow(state_.settings);
+}
 
 void record_steps::count_call() {
   auto& calls = state_.progress.calls;
@@ -158,6 +161,7 @@ bool record_steps::route(const message& input) {
   note_origin();
   if (due_ms) {
     due_.expire();
+    state_.stored_cause = cause_in_headers(input);
     due_.call_expired({input.key()}, *due_ms);
   } else {
     state_.progress.is_ask.store(arrival_ == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);

@@ -12,10 +12,10 @@ namespace troupe::worker {
 
 namespace {
 
-void send_home(call_state& state, outgoing_message record, std::int32_t homes) {
+void send_home(call_state& state, client::new_record record, std::int32_t homes) {
   if (homes > 0)
-    record.partition = home_of(record.key.value_or(""), homes);
-  state.outputs.add(state.settings.definition.inputs.back(), to_record(record));
+    record.partition = partition_id{home_of(record.key ? record.key->view() : "", homes)};
+  state.outputs.add(state.settings.definition.inputs.back(), std::move(record));
 }
 
 /// The number of instances among which the record's key finds the one that merges it. A rescale may have added others.
@@ -124,7 +124,7 @@ void repartition(call_state& state, const message& input, const forwarding& how)
   const auto position = origin ? encode_origin(*origin) : "";
   if (origin)
     moved.headers.push_back({origin_header, position});
-  send_home(state, std::move(moved), homes);
+  send_home(state, to_record(moved), homes);
   state.has_new_replies |= is_awaited(state, input);
 }
 
@@ -139,7 +139,9 @@ std::optional<message> as_handled(const call_state& state, const message& input)
 }
 
 void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms) {
-  send_home(state, {.key = key, .headers = {{forwarded_timer_header, std::to_string(due_ms)}}}, state.settings.homes);
+  auto timer = to_record({.key = key, .headers = {{forwarded_timer_header, std::to_string(due_ms)}}});
+  state.causes.mark(state, timer);
+  send_home(state, std::move(timer), state.settings.homes);
 }
 
 } // namespace troupe::worker

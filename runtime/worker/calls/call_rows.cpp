@@ -47,6 +47,25 @@ call_failed codec<call_failed>::decode(std::string_view data) {
 
 namespace troupe::worker {
 
+namespace {
+
+std::string name_with_cause(const std::string& name, const std::string& cause) {
+  return cause.empty() ? name : name + '\0' + cause;
+}
+
+std::pair<std::string_view, std::string_view> split_name_and_cause(std::string_view text) {
+  const auto name = text.substr(0, text.find('\0'));
+  return {name, text.substr(std::min(text.size(), name.size() + 1))};
+}
+
+} // namespace
+
+result_row parse_result(std::string_view row) {
+  const auto [head, value] = split_sized(row.substr(std::min(time_bytes, row.size())));
+  const auto [type, cause] = split_name_and_cause(head);
+  return {type, value, cause};
+}
+
 std::string encode_call(const open_call& call) {
   std::string row;
   for (const auto number : {call.made_ms, call.next_attempt_ms, call.deadline_ms, call.failed_attempts})
@@ -55,7 +74,7 @@ std::string encode_call(const open_call& call) {
          + (!call.is_wanted         ? 'D'
             : call.returns_argument ? 'A'
                                     : 'W')
-         + sized(call.task) + sized(call.error, call.argument);
+         + sized(name_with_cause(call.task, call.cause)) + sized(call.error, call.argument);
 }
 
 open_call parse_call(std::string_view row, std::string_view retry_row) {
@@ -65,15 +84,17 @@ open_call parse_call(std::string_view row, std::string_view retry_row) {
   auto from = [row](std::size_t position) { return row.substr(std::min(position, row.size())); };
   const auto task = split_sized(from(4 * time_bytes + 1));
   const auto error = split_sized(task.rest);
+  const auto [task_name, cause] = split_name_and_cause(task.text);
   open_call call{number(0),
                  number(1),
                  number(2),
                  number(3),
                  !from(4 * time_bytes).starts_with('D'),
-                 std::string{task.text},
+                 std::string{task_name},
                  std::string{error.text},
                  std::string{error.rest},
-                 from(4 * time_bytes).starts_with('A')};
+                 from(4 * time_bytes).starts_with('A'),
+                 std::string{cause}};
   if (!retry_row.empty())
     apply_retry(call, retry_row);
   return call;
@@ -110,6 +131,7 @@ bool store_outcome(state_store& stores, const call_outcome& outcome) {
     if (const auto* earlier = retries.find(outcome.row_key))
       apply_retry(call, *earlier);
     call.argument.clear();
+    call.cause.clear();
     ++call.failed_attempts;
     call.next_attempt_ms = *outcome.retry_at_ms;
     call.error = outcome.value;
@@ -126,7 +148,8 @@ bool store_outcome(state_store& stores, const call_outcome& outcome) {
       value = encoded(why);
     }
   if (call.is_wanted)
-    (void)stores.table(result_table).set(outcome.row_key, made + sized(outcome.type, value));
+    (void)stores.table(result_table)
+        .set(outcome.row_key, made + sized(name_with_cause(outcome.type, call.cause), value));
   return call.is_wanted;
 }
 

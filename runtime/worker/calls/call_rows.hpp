@@ -3,10 +3,10 @@
 // clang-format off
 //     key               sized(the calling key) | id
 //     __troupe.call     made at | next attempt at | deadline | failed attempts | wanted
-//                       | sized(task) | sized(last error) | argument
+//                       | sized(task [NUL cause]) | sized(last error) | argument
 //     __troupe.call-retry   as __troupe.call, without the argument. A failed attempt writes only this row. Release 0.6.0
 //                       ignores it and rewrites the other, so the one with more failed attempts counts.
-//     __troupe.result   made at | sized(the type of message) | value
+//     __troupe.result   made at | sized(the type of message [NUL cause]) | value
 //     wanted            'W' (the result is wanted), 'A' (likewise, and a failure returns the argument) or 'D' (it is dropped)
 //     a call_failed     "failed" or "unknown" | ' ' | task | ' ' | error | optionally: NUL | reason (a digit) | argument
 // clang-format on
@@ -37,6 +37,7 @@ struct open_call {
   std::string error{};
   std::string argument{};
   bool returns_argument = false;
+  std::string cause{}; ///< for the outputs of its result; empty below metadata.version 16
 
   friend bool operator==(const open_call&, const open_call&) = default;
 };
@@ -46,6 +47,15 @@ std::string encode_call(const open_call& call);
 open_call parse_call(std::string_view row, std::string_view retry_row = {});
 /// False if the row has no further failed attempt.
 bool apply_retry(open_call& call, std::string_view retry_row);
+
+struct result_row {
+  std::string_view type;
+  std::string_view value;
+  std::string_view cause; ///< that of its call
+};
+
+/// Accepts any bytes. The views refer to the row.
+result_row parse_result(std::string_view row);
 
 /// Ends a call with a call_failed. Its error is the standard text of the reason, followed by `detail`.
 call_outcome failed_outcome(std::string row_key, const open_call& call, call_failure reason, std::string_view detail,

@@ -3,8 +3,8 @@
 //
 // clang-format off
 //     table                   key                 value
-//     __troupe.timer          the timer's key     when it is due, by the wall clock
-//     __troupe.event-timer    the timer's key     when it is due, by the watermark
+//     __troupe.timer          the timer's key     when it is due, by the wall clock | its cause, which may be empty
+//     __troupe.event-timer    the timer's key     when it is due, by the watermark | its cause
 //     __troupe.named-timer    sized(key) | name   as __troupe.timer; likewise __troupe.named-event-timer
 //     __troupe.window.NAME    see window_table.hpp
 //     __troupe.join.NAME      see join_table.hpp
@@ -67,6 +67,8 @@ struct due_row {
   bool is_result() const { return table->name() == result_table; }
   /// Of a timer. It refers to this row.
   timer_key timer() const;
+  /// Likewise.
+  std::string_view timer_cause() const { return std::string_view{value}.substr(std::min(time_bytes, value.size())); }
   /// The key that gets it. It refers to this row.
   std::string_view owner() const;
   /// "a timer of key 'ada'"

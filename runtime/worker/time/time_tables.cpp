@@ -116,21 +116,23 @@ void time_tables::adopt(state_table& table) {
 
 // --- timers ---
 
-result<void> time_tables::schedule(timer_key timer, wall_instant due) {
-  return replace_timer(timer, event_timers_, timer.name.empty() ? timer_table : named_timer_table, due.value());
+result<void> time_tables::schedule(timer_key timer, wall_instant due, std::string_view cause) {
+  return replace_timer(timer, event_timers_, timer.name.empty() ? timer_table : named_timer_table,
+                       encoded_time(due.value()).append(cause));
 }
 
-result<void> time_tables::schedule(timer_key timer, event_instant due) {
-  return replace_timer(timer, timers_, timer.name.empty() ? event_timer_table : named_event_timer_table, due.value());
+result<void> time_tables::schedule(timer_key timer, event_instant due, std::string_view cause) {
+  return replace_timer(timer, timers_, timer.name.empty() ? event_timer_table : named_event_timer_table,
+                       encoded_time(due.value()).append(cause));
 }
 
 result<void> time_tables::replace_timer(timer_key timer, const timer_tables& other_domain, std::string_view table,
-                                        std::int64_t due_ms) {
+                                        std::string_view row) {
   refresh();
   const auto row_key = timer_row_key(timer);
   return stores_.atomically([&] {
     erase_key(other_domain.of(timer), row_key);
-    return stores_.table(table).set(row_key, encoded_time(due_ms));
+    return stores_.table(table).set(row_key, row);
   });
 }
 

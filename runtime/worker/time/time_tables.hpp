@@ -38,9 +38,9 @@ public:
 
   // --- timers ---
 
-  /// Replaces the timer. Errors as state_table::set().
-  result<void> schedule(timer_key timer, wall_instant due);
-  result<void> schedule(timer_key timer, event_instant due);
+  /// Replaces the timer. It keeps `cause` for its outputs. Errors as state_table::set().
+  result<void> schedule(timer_key timer, wall_instant due, std::string_view cause = {});
+  result<void> schedule(timer_key timer, event_instant due, std::string_view cause = {});
   void unschedule(timer_key timer);
   /// Also erases the key's open windows, and its records in joins.
   void unschedule_all(std::string_view key);
@@ -121,7 +121,7 @@ private:
   void refresh();
   void adopt(state_table& table);
   result<void> replace_timer(timer_key timer, const timer_tables& other_domain, std::string_view table,
-                             std::int64_t due_ms);
+                             std::string_view row);
   std::optional<wall_instant> expiry_of(const expiring_table& table, const wall_bound& input_handled) const;
   state_table* deliverable_event_table();
   state_table* deliverable_timer_table();

@@ -36,6 +36,12 @@ window_row parse_window(state_row row) {
           without_prefix(row.value, 2 * time_bytes)};
 }
 
+bool has_sessions(state_table& windows) {
+  auto& stores = windows.store();
+  const auto* row = stores.has_table(grace_table) ? stores.table(grace_table).find(windows.name()) : nullptr;
+  return row != nullptr && row->size() > 2 * time_bytes;
+}
+
 result<void> window_table::write(const window_row& window) {
   return table_.move_in(window_key(window.key, window.start_ms), window_value(window));
 }
@@ -119,6 +125,8 @@ result<std::int64_t> window_table::apply_grace(std::int64_t watermark_ms) {
   std::string row;
   append_time(row, closed_until_ms);
   append_time(row, spans_.grace_ms);
+  if (spans_.advance_ms == 0) // earlier releases ignore it
+    row += 'S';
   return periods.set(table_.name(), row).map([&] { return closed_until_ms + spans_.grace_ms; });
 }
 

@@ -6,6 +6,7 @@
 // A window closes when the watermark reaches its end plus the grace period; time_tables.hpp then erases the row.
 //
 //     table __troupe.grace: the name of the windows' table -> closed until | the grace period of its rows
+//                           [| 'S' if they are sessions]
 #pragma once
 
 #include "runtime/worker/state/state_store.hpp"
@@ -26,6 +27,9 @@ struct window_row {
 
 /// Accepts any bytes. The views refer to the row.
 window_row parse_window(state_row row);
+
+/// Whether the table of windows holds sessions.
+bool has_sessions(state_table& windows);
 
 struct window_spans {
   std::int64_t size_ms = 0;    ///< of a session: the gap

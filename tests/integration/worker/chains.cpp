@@ -171,7 +171,7 @@ CAF_TEST(a script passes on the time of its input or timer and no header of forw
   cluster.advance(3s);
   const auto sent = cluster.records("out");
   for (const auto& one : sent)
-    CAF_CHECK(one.timestamp() == past_ms + (one.key() == "timer" ? 7 : 0) && one.headers().empty());
+    CAF_CHECK(one.timestamp() == past_ms + (one.key() == "timer" ? 7 : 0) && one.forwarded().headers.empty());
 
   cluster.change("script", [](auto& actor) { actor.states_default_timestamps = true; });
   writer.send("in", {.key = "k", .value = "", .timestamp = past_ms});

@@ -116,7 +116,7 @@ CAF_TEST(the dead letter of a forwarded record is replayed) {
   header_echo::is_broken = false;
   CAF_REQUIRE(operations::replay_dead_letters(cluster.admin, "a", false));
   CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("out").empty(); }));
-  CAF_CHECK_EQUAL(std::string{cluster.records("out").at(0).value()}, "in troupe.replay");
+  CAF_CHECK_EQUAL(std::string{cluster.records("out").at(0).value()}, "in troupe.cause troupe.replay");
 }
 
 CAF_TEST(an entity gets its records from every partition once) {

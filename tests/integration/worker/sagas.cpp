@@ -106,7 +106,8 @@ CAF_TEST(a deferred reply reaches the topic of a Kafka client) {
   box.tell("k", "here");
   const auto replies = box.sent("replies");
   CAF_REQUIRE_EQUAL(shown(replies), lines{"- k here"});
-  CAF_CHECK(replies[0].header("correlation") == "7" && replies[0].headers().size() == 2 && !replies[0].header("null"));
+  CAF_CHECK(replies[0].header("correlation") == "7" && replies[0].forwarded().headers.size() == 2
+            && !replies[0].header("null"));
 }
 
 CAF_TEST(a deferred reply does not reach an output that is not named for replies) {

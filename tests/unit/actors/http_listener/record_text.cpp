@@ -37,6 +37,12 @@ CAF_TEST(JSON objects and arrays are embedded with their digits) {
   CAF_CHECK_EQUAL(value_of("\xff"), R"("value_base64":"/w==")");
 }
 
+CAF_TEST(an event leaves out the cause of its record) {
+  auto record = client::make_record("v");
+  record.headers = {{"troupe.cause", bytes::copy_of("a 1")}, {"own", bytes::copy_of("kept")}};
+  CAF_CHECK_EQUAL(members_of(record), R"("key":null,"value":"v","headers":[{"key":"own","value":"kept"}])");
+}
+
 CAF_TEST(text cannot forge an event or a member) {
   CAF_CHECK_EQUAL(value_of("a\n\nid: 1\rdata: b"), R"("value":"a\n\nid: 1\rdata: b")");
   CAF_CHECK_EQUAL(value_of(R"({},"key":"root")"), R"("value":"{},\"key\":\"root\"")");

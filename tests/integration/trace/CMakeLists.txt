@@ -1,0 +1,1 @@
+troupe_test(trace ROOMS actors/operations actors/testing)
