@@ -34,11 +34,19 @@ void require_reply_room(call_state& state) {
     throw retry_later{"the callers have yet to read " + std::to_string(limit_bytes) + " bytes of replies"};
 }
 
-void answer_ask(call_state& state, std::string_view id, stored_reply reply) {
-  if (!reply.is_error)
-    require_reply_room(state);
+/// `cause` is the record that is being handled, if any. One from before the latest reset has most likely been answered
+/// already, so its reply counts as delivered.
+void answer_ask(call_state& state, const message* cause, std::string_view id, stored_reply reply) {
   require_stored(state.stores, store_reply(state.stores, id, reply, state.wall_ms()));
   state.has_new_replies = true;
+  if (cause != nullptr && cause->timestamp() < state.reset_at_ms)
+    note_delivered_reply(state, id);
+}
+
+/// admit_request() has checked the room for the reply to the current record, but not for this one.
+void answer_deferred_ask(call_state& state, std::string_view id, stored_reply reply) {
+  require_reply_room(state);
+  answer_ask(state, state.record, id, reply);
 }
 
 std::int64_t awaited_until_ms(const message& input) {
@@ -119,7 +127,7 @@ std::string reply_address(call_state& state) {
 void answer_at(call_state& state, context& in, std::string_view address, const outgoing_message& reply) {
   const auto fields = split_all_sized(address);
   if (fields.size() == 2 && fields[0].empty())
-    return answer_ask(state, fields[1], {reply.value.value_or("")});
+    return answer_deferred_ask(state, fields[1], {reply.value.value_or("")});
   auto answer = reply;
   for (std::size_t i = 1; i + 1 < fields.size(); i += 2)
     answer.headers.push_back(
@@ -226,6 +234,8 @@ request_kind admit_request(call_state& state, context& in) {
   const auto& input = *state.record;
   if (input.headers().empty())
     return request_kind::fresh;
+  if (ask_id(state, input)) // whether it will be answered, refused or failed
+    require_reply_room(state);
   if (const auto until_ms = awaited_until_ms(input); until_ms > 0 && until_ms > state.wall_ms()) {
     state.awaited_until_ms = std::min(until_ms, state.wall_ms() + awaited_chain_ms);
     state.has_new_replies = true;
@@ -267,7 +277,7 @@ void finish_request(call_state& state) {
   if (!state.record || !state.deferred.empty())
     return;
   if (state.progress.is_ask.load(std::memory_order_relaxed))
-    answer_ask(state, *ask_id(state, *state.record), {state.reply});
+    answer_ask(state, state.record, *ask_id(state, *state.record), {state.reply});
   if (!state.idempotent_key.empty())
     keep_request(state, state.idempotent_key, {.digest = digest_of(*state.record), .reply = state.reply});
 }
@@ -292,7 +302,7 @@ void drop_delivered_replies(call_state& state) {
 
 void fail_request(call_state& state, const message& input, std::string_view error) {
   if (auto id = ask_id(state, input))
-    answer_ask(state, *id, {error, true});
+    answer_ask(state, &input, *id, {error, true});
 }
 
 } // namespace troupe::worker
@@ -347,7 +357,7 @@ bool context::fail_reply(const pending_reply& to, std::string_view error) {
     return false;
   for (const auto& address : request->callers)
     if (const auto fields = worker::split_all_sized(address); fields.size() == 2 && fields[0].empty())
-      worker::answer_ask(*state_, fields[1], {error, true});
+      worker::answer_deferred_ask(*state_, fields[1], {error, true});
   state_->stores.table(worker::request_table).erase(key);
   return true;
 }
