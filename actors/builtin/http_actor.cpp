@@ -38,13 +38,50 @@ http_options valid_http_options(const metadata::actor_configs& written) {
   return options;
 }
 
+/// Marks the dead letter of a response that an output has refused. Its value is the pending reply's id.
+constexpr std::string_view response_header = "troupe.http.response";
+
+void erase_own_headers(outgoing_message& record) {
+  std::erase_if(record.headers, [](const message_header& header) { return header.key.starts_with("troupe."); });
+}
+
+/// A replay of this letter sends the response to the outputs, without another request.
+outgoing_message letter_of_response(outgoing_message result) {
+  const auto is_failure = std::ranges::any_of(result.headers, [](const message_header& header) {
+    return header.key == type_header && header.value == detail::message_name<call_failed>();
+  });
+  if (is_failure)
+    return result;
+  const auto posted = posted_record::decode(result.value.value_or(""));
+  auto letter = posted.record;
+  letter.key = result.key;
+  erase_own_headers(letter);
+  letter.headers.insert(letter.headers.end(), result.headers.begin(), result.headers.end());
+  letter.headers.push_back({response_header, posted.reply_id});
+  return letter;
+}
+
+/// Reads a result, or the replay of a letter_of_response().
+posted_record response_in(const message& input) {
+  const auto reply_id = input.header(response_header);
+  if (!reply_id)
+    return posted_record::decode(input.value());
+  posted_record posted{*reply_id, input.topic(), {}, input.forwarded()};
+  if (input.key().empty())
+    posted.record.key.reset();
+  return posted;
+}
+
 class http_actor {
 public:
   static constexpr bool keeps_keyless_records = true;
 
   explicit http_actor(node_permissions node) : node_(std::move(node)) {}
 
-  void start(context& in) { options_.emplace(valid_http_options(in.options())).endpoint.check_access(node_); }
+  void start(context& in) {
+    options_.emplace(valid_http_options(in.options())).endpoint.check_access(node_);
+    detail::script_access::state_of(in).letter_of_result = letter_of_response;
+  }
 
   /// Gives each key one instance, whichever client has written it, and lets a rescale move its calls.
   static new_key key_of(const message& input) {
@@ -59,7 +96,7 @@ public:
     else if (input.header(type_header) == detail::message_name<call_failed>())
       report_failure(input.value<call_failed>(), *input.header(call_header), in);
     else
-      respond(posted_record::decode(input.value()), in);
+      respond(response_in(input), in);
   }
 
 private:
@@ -123,7 +160,7 @@ private:
     if (!in.passes_time_on())
       response.timestamp = -1;
     erase_header(response, schema::value_schema_id_header);
-    std::erase_if(response.headers, [](const message_header& header) { return header.key.starts_with("troupe."); });
+    erase_own_headers(response);
     for (const auto& topic : in.outputs())
       in.send(topic, response);
   }

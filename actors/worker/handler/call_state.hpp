@@ -239,6 +239,8 @@ public:
   std::shared_ptr<void> caller;               ///< behind actor_calls
 
   // Durable calls.
+  /// For a type whose results are internal data: turns one into the record for its dead letter.
+  outgoing_message (*letter_of_result)(outgoing_message) = nullptr;
   call_id_source call_ids{0};
   /// The value of progress.calls when a handler last found no open durable call.
   std::optional<std::uint64_t> first_caller;

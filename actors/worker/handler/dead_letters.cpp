@@ -4,6 +4,7 @@
 #include "actors/worker/any_thread/topology_view.hpp"
 #include "actors/worker/handler/arrival.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/requests.hpp"
@@ -115,6 +116,12 @@ dead_letter letter_of(const call_state& state, const message& input) {
           &input};
 }
 
+/// A node of 0.9.0 would take the replay of such a letter for a result.
+bool can_replay_responses(const call_settings& settings) {
+  const auto catalog = settings.actors ? settings.actors->topics() : nullptr;
+  return !catalog || catalog->image->level() >= metadata::metadata_level::response_letters;
+}
+
 dead_letter letter_of(call_state& state, const due_row& due) {
   const auto& settings = state.settings;
   dead_letter letter{state.describe_row(due), {.key = due.owner()}, {}, !is_foreign(settings, due.owner())};
@@ -122,6 +129,10 @@ dead_letter letter_of(call_state& state, const due_row& due) {
   origin.emplace_back("troupe.origin.instance", std::to_string(settings.instance));
   if (due.is_result()) {
     letter.record = result_record(due);
+    if (state.letter_of_result != nullptr && can_replay_responses(settings))
+      letter.record = state.letter_of_result(std::move(letter.record));
+    if (letter.record.timestamp >= 0)
+      origin.emplace_back("troupe.origin.timestamp", std::to_string(letter.record.timestamp));
     origin.emplace_back("troupe.origin.topic",
                         settings.definition.inputs.empty() ? "" : settings.definition.inputs.front());
   } else if (due.is_window()) {

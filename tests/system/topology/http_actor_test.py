@@ -61,6 +61,23 @@ def mounted_secrets_can_change_and_are_never_shown():
 
 
 @cases.case
+def a_response_that_an_output_refuses_is_a_readable_letter_and_replays_without_a_request():
+    with Service(lambda request: (200, {}, "x" * 2_000)) as service, new_node(allowed_urls=service.url) as site:
+        apply(site, actor("a", "http", f"url = '{service.url}'"))
+        site.run("topic", "alter", "a-out", "-o", "max.message.bytes=1000", "--yes")
+        record = {"key": "ada", "value": "1", "headers": [{"key": "X-Trace", "value": "7"}]}
+        site.produce("in", [json.dumps(record)], "--input-format", "json")
+        expect(lambda: values(site, "failed"), ["x" * 2_000], "the dead letter")
+        site.run("topic", "alter", "a-out", "-o", "max.message.bytes=100000", "--yes")
+        site.run("actor", "replay", "a", "--yes")
+        expect(lambda: values(site, "a-out"), ["x" * 2_000], "the output")
+        (output,) = rows(site, "a-out")
+        check_equal(
+            (output["key"], output["headers"], len(service.requests)), ("ada", record["headers"], 1), "the rest"
+        )
+
+
+@cases.case
 def a_replay_keeps_the_key_of_a_record_that_may_have_taken_effect():
     packed = {"Content-Encoding": "gzip"}
     failures = {
