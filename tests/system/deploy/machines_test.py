@@ -13,8 +13,8 @@ from report import Cases, Skip, check_equal, main
 
 cases = Cases("machines")
 UNIT = helm.DEPLOY.parent / "scripts/deb/troupe.service"
-# The program refers to these, but a node does not depend on them.
-OPTIONAL_CALLS = {"setrlimit"}
+# No node uses adjtimex. The C library implements the others without the system call of the same name.
+UNUSED_CALLS = {"adjtimex", "gethostname", "getpagesize", "setrlimit", "syscall"}
 
 
 @cases.case
@@ -48,7 +48,7 @@ def the_unit_allows_the_system_calls_that_the_program_imports():
         named = {call for name in names.split() for call in calls_of(name)}
         allowed = allowed - named if denies else allowed | named
     imported = set(re.findall(r" U (\w+)", run("nm", "--dynamic", node.BINARY).text))
-    check_equal(imported & calls_of("@known") - allowed - OPTIONAL_CALLS, set(), "the calls that the unit denies")
+    check_equal(imported & calls_of("@known") - allowed - UNUSED_CALLS, set(), "the calls that the unit denies")
 
 
 if __name__ == "__main__":
