@@ -49,12 +49,12 @@ def minutes_of_a_backlog_add_up_in_their_own_windows(broker):
 
 @cases.case
 def close_windows_names_the_window_of_a_fast_clock_and_leaves_it_open(broker):
-    text = 'topic = [{name = "sales"}, {name = "counts"}]\n' + counter("counter", "sales", "counts")
+    text = 'topic = [{name = "clocks"}, {name = "ticks"}]\n' + counter("ticker", "clocks", "ticks")
     broker.run("apply", declared(broker, text), "--yes")
     now_ms = int(time.time() * 1000)
-    broker.produce("sales", [json.dumps({"at": at}) for at in (now_ms, now_ms + 20 * MINUTE_MS)])
-    check_contains(broker.run("actor", "close-windows", "counter", "--yes", deadline_s=120).err, "stay open")
-    check_equal([one["count"] for one in results(broker, "counts")], [1], "the closed windows")
+    broker.produce("clocks", [json.dumps({"at": at}) for at in (now_ms, now_ms + 20 * MINUTE_MS)])
+    check_contains(broker.run("actor", "close-windows", "ticker", "--yes", deadline_s=120).err, "stay open")
+    check_equal([one["count"] for one in results(broker, "ticks")], [1], "the closed windows")
 
 
 @cases.case

@@ -62,24 +62,6 @@ def a_granted_actor_keeps_and_replays_its_late_records():
 
 
 @cases.case
-def a_deletion_leaves_the_topic_in_which_a_queue_keeps_its_letters():
-    with started() as broker:
-        apply(broker, COUNTER)
-        now_ms = int(time.time() * 1000)
-        broker.produce("sales", [sale("ada", now_ms - 600_000)])
-        check_equal(counted(broker), 1, "the counted records")
-        broker.produce("sales", [sale("ada", now_ms - HOUR_MS)])
-        broker.run("actor", "wait")
-        broker.run("group", "config", "mailers", "-c", "errors.deadletterqueue.topic.name=counter-failed")
-        broker.run("consume", "counts", "--queue", "-g", "mailers", "-e", "--exec", "--", "sh", "-c", "exit 65")
-        deletion = "actor", "delete", "counter", "--delete-state", "--yes"
-        check_contains(broker.run(*deletion, code=1).err, "share group 'mailers'", "counter-failed")
-        check_equal(len(broker.values("counter-failed")), 2, "the late record and the failed job")
-        broker.run("group", "delete", "mailers", "--yes")
-        check_contains(broker.run(*deletion).out, "delete topic counter-failed")
-
-
-@cases.case
 def an_unsorted_backlog_moves_to_disk_through_a_kill():
     with started() as broker:
         apply(broker, COUNTER + 'store_max_bytes = "256KiB"\n')

@@ -148,6 +148,7 @@ CONSOLE_ROUTES = (
 # STORE is the object store's URL, and SOURCE a node with the topic "shipments".
 SERVICE_COMMANDS = (
     "topic create archive -o remote.storage.enable=true -o write.caching=true",
+    "topic create scratch -o remote.log.copy.disable=true",
     "produce archive",
     "tier status",
     "tier status archive",
