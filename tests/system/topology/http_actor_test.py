@@ -72,8 +72,9 @@ def a_response_that_an_output_refuses_is_a_readable_letter_and_replays_without_a
         site.run("actor", "replay", "a", "--yes")
         expect(lambda: values(site, "a-out"), ["x" * 2_000], "the output")
         (output,) = rows(site, "a-out")
+        check_equal(output["headers"][-1]["key"], "troupe.cause", "the last header")
         check_equal(
-            (output["key"], output["headers"], len(service.requests)), ("ada", record["headers"], 1), "the rest"
+            (output["key"], output["headers"][:-1], len(service.requests)), ("ada", record["headers"], 1), "the rest"
         )
 
 
