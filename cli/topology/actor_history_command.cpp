@@ -1,6 +1,7 @@
 #include "cli/topology/actor_history_command.hpp"
 
 #include "actors/operations/actor/actor_versions.hpp"
+#include "actors/operations/actor/grant_transfer.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -62,16 +63,22 @@ int list_versions(const actor_history_arguments& arguments, const streams& to, c
   return exit_done;
 }
 
-int show_version(const actor_history_arguments& arguments, const streams& to, const version_history& versions) {
+int show_version(const actor_history_arguments& arguments, const streams& to, admin_client& admin,
+                 const version_history& versions) {
   const auto position = operations::select_version(versions, *arguments.shown);
   if (!position)
     return report(to, position.error());
   const auto& version = versions[*position];
-  if (arguments.is_json)
+  if (arguments.is_json) {
     to.out << to_line(version_json(arguments.name, version));
-  else
-    to.out << "# Version " << version.number << ". Add grant_acls if the actor's file has it.\n"
-           << config::actor_toml(arguments.name, version.configs);
+    return exit_done;
+  }
+  // It is no part of a definition, but a file without it would take the actor's ACLs away.
+  const auto grants_acls = operations::has_grants(admin, arguments.name);
+  if (!grants_acls)
+    to.err << "warning: add grant_acls if the actor's file has it, which is unknown: " << grants_acls.error().detail
+           << '\n';
+  to.out << config::actor_toml(arguments.name, version.configs, grants_acls.value_or(false));
   for (const auto& [key, value] : version.configs)
     if (metadata::is_masked(key, value))
       to.err << "warning: the history keeps no secrets: replace \"(hidden)\" in " << printable(key)
@@ -124,7 +131,7 @@ int show_actor_history(const actor_history_arguments& arguments, const streams& 
   if (!versions)
     return report(to, versions.error());
   if (arguments.shown)
-    return show_version(arguments, to, *versions);
+    return show_version(arguments, to, admin, *versions);
   if (!arguments.compared.empty())
     return compare_versions(arguments, to, *versions);
   return list_versions(arguments, to, *versions);

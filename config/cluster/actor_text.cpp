@@ -60,7 +60,7 @@ std::string actor_value_toml(const std::string& key, const std::string& value) {
 
 } // namespace
 
-std::string actor_toml(const std::string& name, const metadata::actor_configs& configs) {
+std::string actor_toml(const std::string& name, const metadata::actor_configs& configs, bool grants_acls) {
   auto text = "[[actor]]\nname = " + toml_string(name) + '\n';
   std::string options;
   for (const auto& [key, value] : configs)
@@ -68,6 +68,8 @@ std::string actor_toml(const std::string& name, const metadata::actor_configs& c
       options += toml_key(key.substr(metadata::actor_option_prefix.size())) + " = " + toml_string(value) + '\n';
     else
       text += toml_key(with_underscores(key)) + " = " + actor_value_toml(key, value) + '\n';
+  if (grants_acls)
+    text += "grant_acls = true\n";
   return options.empty() ? text : text + "\n[actor.options]\n" + options;
 }
 

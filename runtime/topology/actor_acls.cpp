@@ -142,11 +142,13 @@ private:
         add(acl_operation::create, acl_resource::topic, topic, "to keep its late records", usage_.has_windows);
       add(acl_operation::write, acl_resource::topic, topic, "to keep its late records", usage_.has_windows);
     }
-    if (definition_.may_have_letters() && !definition_.inputs.empty()) {
-      const auto is_certain = !definition_.uses_failed_topic() || usage_.has_windows;
+    // Any stream may have to repeat inputs for a repair, but it runs without these until then.
+    if ((definition_.may_have_letters() || !definition_.is_queue()) && !definition_.inputs.empty()) {
+      const auto is_certain = definition_.uses_failed_topic() ? usage_.has_windows : definition_.may_have_letters();
       const auto topic = metadata::owned_topic(definition_.name, metadata::topic_role::replay);
-      add(acl_operation::read, acl_resource::topic, topic, "to read its replayed dead letters", is_certain);
-      add(acl_operation::remove, acl_resource::topic, topic, "to delete the letters that it has handled", is_certain);
+      add(acl_operation::read, acl_resource::topic, topic, "to read its replayed dead letters and repeated inputs",
+          is_certain);
+      add(acl_operation::remove, acl_resource::topic, topic, "to delete the records that it has handled", is_certain);
     }
   }
 

@@ -54,6 +54,15 @@ bool is_counterpart(const metadata::acl_binding& granted, const metadata::acl_bi
 
 } // namespace
 
+result<bool> has_grants(admin_client& admin, const std::string& actor) {
+  auto recorded = admin_requests::list_declarations(admin);
+  if (!recorded && recorded.error() == errc::unsupported_version)
+    return false;
+  return recorded.map([owner = metadata::actor_owner(actor)](const auto& entries) {
+    return std::ranges::any_of(entries, [&](const auto& entry) { return entry.second.contains(owner); });
+  });
+}
+
 result<void> copy_grants(admin_client& admin, const std::string& from, const std::string& to) {
   const auto recorded = admin_requests::list_declarations(admin);
   if (!recorded)

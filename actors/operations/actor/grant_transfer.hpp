@@ -5,6 +5,9 @@
 
 namespace troupe::operations {
 
+/// Whether `grant_acls` has given the actor any ACL.
+result<bool> has_grants(admin_client& admin, const std::string& actor);
+
 /// Grants `to` what is granted to `from`, with the new name in those ACLs that name the actor's group, topics and
 /// transactions. The grants of `from` stay until that actor is deleted. It may be repeated.
 result<void> copy_grants(admin_client& admin, const std::string& from, const std::string& to);

@@ -82,9 +82,15 @@ bool may_have_repartitioned(admin_client& admin, const metadata::actor_definitio
          || (traits->is_keyed() && actor.placement != metadata::actor_placement::singleton);
 }
 
-/// Decides without access to NAME-replay: each replay also commits a position in the dead-letter topic.
+/// Decides without access to NAME-replay: each replay also commits a position in the dead-letter topic, and a reset of
+/// some keys marks the commits of the inputs until their copies are handled.
 result<bool> may_have_replayed(admin_client& admin, const metadata::actor_definition& actor) {
-  if (!actor.may_have_letters() || actor.is_queue())
+  if (actor.is_queue())
+    return false;
+  const auto of_inputs = fetch_group_commits(admin, actor.name, false).value_or(client::offset_map{});
+  if (!application_support::check_no_pending_repeats(actor.name, of_inputs))
+    return true;
+  if (!actor.may_have_letters())
     return false;
   const auto letters = metadata::letter_topic(actor);
   auto has_replay_topics = application_support::has_metadata_level(admin, metadata::metadata_level::recorded_owners);

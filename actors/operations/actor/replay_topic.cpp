@@ -64,7 +64,7 @@ result<void> await_replay_reader(admin_client& admin, const metadata::actor_defi
       continue;
     const auto principal = actor.principal.empty() ? "the nodes' native_principal" : actor.principal;
     return fail(errc::timed_out, "the actor has not begun to read topic '" + topic
-                                     + "', so no letter was sent. With ACLs, " + principal
+                                     + "', so nothing was sent. With ACLs, " + principal
                                      + " needs Read and Delete on that topic; `troupe apply` grants them "
                                      + "to an actor with grant_acls");
   }

@@ -27,7 +27,8 @@ std::string needs_of(const std::string& name, const profiled_actors& actors, con
 
 CAF_TEST(an actor without state needs only its topics and its group) {
   const profiled_actors actors{{"a", {{.name = "a", .inputs = {"in"}, .outputs = {"out"}}, stateless}}};
-  CAF_CHECK_EQUAL(needs_of("a", actors), "Read on the topic in\nWrite on the topic out\nRead on the group a\n");
+  CAF_CHECK_EQUAL(needs_of("a", actors), "Read on the topic in\nWrite on the topic out\nRead on the group a\n"
+                                         "Read on the topic a-replay?\nDelete on the topic a-replay?\n");
 }
 
 CAF_TEST(a type that is not known may need its own topics) {
@@ -45,7 +46,8 @@ CAF_TEST(only an actor that waits for others may describe them) {
       {"parser", {{.name = "parser", .inputs = {"lines"}, .outputs = {"prices"}}, stateless}},
       {"queue", {{.name = "queue", .inputs = {"jobs"}, .outputs = {"in"}, .mode = metadata::actor_mode::queue}}},
       {"a", {{.name = "a", .inputs = {"in"}, .tables = {"prices"}}, stateless}}};
-  const std::string own = "Read on the topic in\nRead on the topic prices\nRead on the group a\n";
+  const std::string own = "Read on the topic in\nRead on the topic prices\nRead on the group a\n"
+                          "Read on the topic a-replay?\nDelete on the topic a-replay?\n";
   CAF_CHECK_EQUAL(needs_of("a", actors), own);
   actors["a"].definition.wait_for_upstream = true;
   CAF_CHECK_EQUAL(needs_of("a", actors), own
