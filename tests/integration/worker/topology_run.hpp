@@ -4,6 +4,7 @@
 
 #include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/actor/actor_reset.hpp"
+#include "actors/operations/actor/selective_reset.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/echo_service.hpp"
@@ -34,6 +35,8 @@ public:
       wait_up_to(random_.one_in(8) ? 600 : 20);
       if (random_.one_in(10))
         disturb();
+      if (drawn_.last == "lua" && random_.one_in(5))
+        reset_keys();
       if (drawn_.has_small_stores && random_.one_in(20) && kills_left-- > 0)
         kill_soon();
       if (--until_outage == 0)
@@ -332,8 +335,36 @@ private:
       transaction_->write({.key = "aborted", .value = ""});
   }
 
+  /// The script numbers each device's records, so the later results are right only if the repeated inputs have rebuilt
+  /// the count, once each and before any newer record.
+  void reset_keys() {
+    operations::reset_selection selection;
+    for (auto left = 1 + random_.below(3); left > 0; --left)
+      selection.keys.insert(entered_.at(random_.below(entered_.size())).device);
+    cluster_.note("reset " + strings::join(selection.keys, " "));
+    const auto done =
+        operations::plan_selective_reset(cluster_.admin, actors_.back().name, selection)
+            .and_then([this](const operations::selective_reset& plan) {
+              wait_up_to(300);
+              return operations::run_selective_reset(cluster_.admin, plan, operations::newer_inputs::include);
+            });
+    if (!done && (done.error() == errc::busy || done.error() == errc::not_found))
+      return cluster_.note(done.error().detail);
+    must(done);
+    has_repeats_ = true;
+  }
+
+  /// A rescale or a rename is refused until then.
+  void await_repeats() {
+    if (!std::exchange(has_repeats_, false))
+      return;
+    release();
+    cluster_.await_actors(actors_);
+  }
+
   /// The earlier actors go on writing its input meanwhile. Another rescale may follow at once.
   void rescale() {
+    await_repeats();
     const auto& chosen = any_actor();
     const auto is_keyed = chosen.type == "http" || chosen.options.contains("keeps_state");
     const auto& actor = is_keyed && drawn_.merge != scenario::merging::sorted ? chosen : actors_.back();
@@ -363,6 +394,7 @@ private:
   }
 
   void rename() {
+    await_repeats();
     auto& name = any_actor().name;
     cluster_.note("rename " + name);
     must(operations::rename_actor(cluster_.admin, name, name + "x"));
@@ -395,7 +427,9 @@ private:
     for (const auto& earlier : earlier_letters_)
       if (const auto found = std::ranges::find(letters, earlier); found != letters.end())
         letters.erase(found);
-    auto differences = drawn_.check(entered_, std::span{sent}.subspan(earlier_results_), letters, open_from_ms);
+    std::vector<message> results{sent.begin() + static_cast<std::ptrdiff_t>(earlier_results_), sent.end()};
+    std::erase_if(results, [](const message& one) { return one.header(repeat_header).has_value(); });
+    auto differences = drawn_.check(entered_, results, letters, open_from_ms);
     cluster_.advance(std::chrono::seconds{1});
     if (cluster_.records("out").size() != sent.size())
       differences += "\n  results appeared after the actors had caught up";
@@ -456,6 +490,7 @@ private:
   producer writer_{cluster_.client()};
   std::optional<open_transaction> transaction_;
   bool will_commit_ = false;
+  bool has_repeats_ = false; ///< which may be yet to be handled
   std::vector<actor_definition> actors_;
   std::vector<entered_event> entered_; ///< the events that are written so far
   // From before a rebuild.

@@ -233,6 +233,28 @@ CAF_TEST(an ask or a fast clock in one lane holds up no record of its input part
   }
 }
 
+CAF_TEST(repeated inputs come before all others however late they arrive) {
+  intake lanes{test::merging({names.begin(), names.end()})};
+  lanes.give_precedence(names[1], offset{2});
+  std::vector<std::int64_t> times;
+  auto handle_all = [&] {
+    while (const auto slice = lanes.take(steady_instant{0}))
+      handle(lanes, slice, times);
+  };
+  lanes.add(batch_of(0, 0, {record_at(1), record_at(2)}));
+  lanes.add_end(names[0], offset{2});
+  lanes.add_end(names[1], offset{0}); // the marker of their transaction is yet to be written
+  handle_all();
+  lanes.add(batch_of(1, 0, {record_at(7)}));
+  handle_all();
+  CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{7}));
+  lanes.add(batch_of(1, 1, {record_at(8)}));
+  lanes.add(batch_of(1, 2, {record_at(9)}));
+  lanes.add_end(names[1], offset{3});
+  handle_all();
+  CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{7, 8, 1, 2, 9}));
+}
+
 CAF_TEST(a busy input with older times does not starve another) {
   auto settings = test::merging({names.begin(), names.end()});
   settings.needs_rounds = true;
