@@ -15,6 +15,16 @@ namespace {
 constexpr std::size_t endpoints_max = 16;
 constexpr std::size_t host_max_bytes = 255;
 
+/// An id from `next` on that no lost future has given out. Restores and recoveries put the ids whole gaps ahead of the
+/// clock, so the floor is raised by as many.
+producer_id unused_producer_id(producer_id next, timestamp_ms now) {
+  const auto floor = producer_id_floor(now);
+  if (next <= floor || next.value() > INT64_MAX - producer_id_gap)
+    return std::max(next, floor);
+  const auto gaps = (next.value() - floor.value() - 1) / producer_id_gap + 1;
+  return floor + gaps * producer_id_gap;
+}
+
 error check_form(const register_broker& what) {
   if (what.node.value() < 0)
     return {errc::invalid_request, "a node id must not be negative"};
@@ -74,8 +84,9 @@ void broker_control::note_cold_start() {
       [&](const broker& b) { is_cold &= !liveness_.sessions().is_alive(b.node, b.epoch, now_ms()); });
   if (!is_cold)
     return;
-  if (auto floor = producer_id_floor(config().started_at); floor > image().next_producer_id())
-    add({producer_ids_record{floor}});
+  const auto next = image().next_producer_id();
+  if (const auto unused = unused_producer_id(next, config().started_at); unused > next)
+    add({producer_ids_record{unused}});
   if (image().store_writer() != writer_token{0})
     tier_control{into()}.draw_store_writer();
   if (config().may_lack_schemas) // the registry then skips the ids that it may have given out

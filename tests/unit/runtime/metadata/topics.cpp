@@ -1,6 +1,7 @@
 #define CAF_SUITE topics
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/metadata/id_gaps.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;
@@ -128,3 +129,20 @@ CAF_TEST(the first broker that belongs to a cluster gives lost metadata its name
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(a start from a copy gives away no producer id of the lost time) {
+  const timestamp_ms copied_at{1'800'000'000'000};
+  for (const std::int64_t restores : {0, 1, 3}) {
+    const auto next = producer_id_floor(copied_at) + restores * producer_id_gap;
+    auto first_id_after = [&](std::int64_t lost_ms) {
+      controller_config options;
+      options.started_at = copied_at + lost_ms;
+      controller_fixture copy{options};
+      copy.commit({producer_ids_record{next}});
+      copy.add_broker(1);
+      return copy.run<allocate_producer_ids_reply>(allocate_producer_ids{}).first;
+    };
+    CAF_CHECK(first_id_after(10'000) == next + 100'000);
+    CAF_CHECK(first_id_after(60'000) == next + 600'000);
+  }
+}
