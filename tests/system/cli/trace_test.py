@@ -16,7 +16,7 @@ name = "pricing"
 type = "lua"
 inputs = ["orders"]
 outputs = ["priced"]
-options.script = "function handle(record) return {total = record.value.qty * %d} end"
+options.script = "function handle(record) troupe.send('priced', record.key, {total = record.value.qty * %d}) end"
 
 [[actor]]
 name = "archiver"
