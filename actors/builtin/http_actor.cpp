@@ -1,6 +1,7 @@
 #include "actors/builtin/http_actor.hpp"
 
 #include "actors/builtin/script_access.hpp"
+#include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/instance_time.hpp"
 #include "actors/worker/handler/request_calls.hpp"
 #include "runtime/base/strings.hpp"
@@ -170,13 +171,18 @@ private:
     in.fail_reply(pending_reply{std::string{posted.reply_id}}, failure.error);
     if (!posted.topic)
       return;
-    if (failure.reason == call_failure::cancelled && !in.has_dead_letter_topic())
+    auto& state = detail::script_access::state_of(in);
+    const auto is_cancelled = failure.reason == call_failure::cancelled;
+    if (is_cancelled && !state.settings.definition.may_have_letters())
       return in.warn("dropping the cancelled record, because the actor has no dead_letter_topic");
     erase_header(posted.record, decoded_key_header);
     // A refused record gets a new key, because a service may repeat its response to a key that it knows.
     if (failure.may_have_happened && !posted.header(kept_key_header))
       posted.record.headers.push_back({kept_key_header, call_id});
-    in.dead_letter(posted.record, failure.error, *posted.topic);
+    if (is_cancelled)
+      worker::send_own_letter(state, posted.record, failure.error, *posted.topic);
+    else
+      in.dead_letter(posted.record, failure.error, *posted.topic);
   }
 
   node_permissions node_;

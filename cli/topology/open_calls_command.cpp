@@ -92,7 +92,7 @@ int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, 
   if (calls->empty())
     return report(to, "no open call of actor '" + arguments.name + "' matches; `troupe actor calls` lists them");
   auto count = [&] { return std::to_string(calls->size()) + (calls->size() == 1 ? " call" : " calls"); };
-  if (const auto actor = find_posting_actor(admin, arguments.name); actor && actor->dead_letter_topic.empty())
+  if (const auto actor = find_posting_actor(admin, arguments.name); actor && !actor->may_have_letters())
     report(to, "warning: the actor has no dead_letter_topic, so cancelled records are dropped");
   if (!arguments.is_dry_run) {
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "This cancels " + count() + ". Type yes to continue: "))

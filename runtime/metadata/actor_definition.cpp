@@ -51,9 +51,8 @@ constexpr std::array actor_option_rows{
     actor_number("restart.backoff.ms", "10", 1, INT32_MAX,
                  "The delay before a restart; doubles with each failure in a row."),
     actor_number("restart.backoff.max.ms", "10000", 1, INT32_MAX, "The longest delay before a restart."),
-    actor_text(
-        "dead.letter.topic",
-        "Receives records that keep failing. Without it, a stream skips no record, and a queue uses NAME-failed."),
+    actor_text("dead.letter.topic", "Receives records that keep failing. Without it, a stream waits at such a record, "
+                                    "and a queue uses NAME-failed."),
     actor_number("max.attempts", "3", 1, 1'000, "Attempts to handle a record before it goes to the dead-letter topic."),
     actor_number("retry.for.ms", "0", 0, INT64_MAX,
                  "A queue retries a job until its pauses add up to this. With 0, max_attempts applies."),
@@ -83,7 +82,7 @@ constexpr std::array actor_option_rows{
                  "What a stream does if input was deleted before it was read. `troupe actor skip` ends a stop."),
     actor_choice("late.records", "drop,keep",
                  "Whether a record that is late for its windows or its join is kept as a dead letter. Without "
-                 "dead_letter_topic, it goes to NAME-failed."),
+                 "dead_letter_topic, it goes to NAME-failed, as does one that an operator skips or cancels."),
     actor_choice("causes", "true,false",
                  "Whether each output names its cause in the header troupe.cause, which `troupe trace` follows."),
     actor_text("principal",

@@ -138,9 +138,10 @@ private:
     }
     if (definition_.uses_failed_topic()) {
       const auto topic = metadata::letter_topic(definition_);
+      const std::string purpose = "to keep its late and skipped records";
       if (!declared_topics_.contains(topic))
-        add(acl_operation::create, acl_resource::topic, topic, "to keep its late records", usage_.has_windows);
-      add(acl_operation::write, acl_resource::topic, topic, "to keep its late records", usage_.has_windows);
+        add(acl_operation::create, acl_resource::topic, topic, purpose, usage_.has_windows);
+      add(acl_operation::write, acl_resource::topic, topic, purpose, usage_.has_windows);
     }
     // Any stream may have to repeat inputs for a repair, but it runs without these until then.
     if ((definition_.may_have_letters() || !definition_.is_queue()) && !definition_.inputs.empty()) {

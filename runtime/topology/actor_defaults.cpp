@@ -1,6 +1,7 @@
 #include "runtime/topology/actor_defaults.hpp"
 
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 
 namespace troupe::topology {
@@ -53,12 +54,18 @@ void default_timestamps(metadata::actor_definition& actor, const defaults_contex
     actor.timestamps = metadata::actor_timestamps::input;
 }
 
-/// A join needs no closed(), so any type with state may have late records.
+/// Any stream may have records that an operator skips, which go where late ones do. One that has another use for the
+/// name NAME-failed could not write them, so it keeps them only if it may have late records. A join needs no closed(),
+/// so any type with state may.
 void default_late_records(metadata::actor_definition& actor, const defaults_context& context) {
   const auto traits = context.traits.value_or(handler_traits{});
   const auto may_have_late_records = !traits.is_stateless && !traits.ignores_event_time && !traits.has_late_output;
   const auto is_stream = !actor.is_queue() && !actor.inputs.empty();
-  if (is_stream && may_have_late_records && context.level >= metadata::metadata_level::late_letters)
+  const auto is_name_free =
+      !metadata::names_topic(actor, metadata::owned_topic(actor.name, metadata::topic_role::failed));
+  const auto needs_failed_topic = actor.dead_letter_topic.empty() && is_name_free;
+  if (is_stream && (may_have_late_records || needs_failed_topic)
+      && context.level >= metadata::metadata_level::late_letters)
     actor.late_records.default_to(metadata::actor_late_records::keep);
 }
 

@@ -104,7 +104,7 @@ interface Instance {
 }
 interface Actor extends WaitingLetters {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
-  inputs: string[]; outputs: string[]; tables: string[]; dead_letter_topic: string; configs: Fields; instances: Instance[];
+  inputs: string[]; outputs: string[]; tables: string[]; dead_letter_topic: string; letter_topic: string; configs: Fields; instances: Instance[];
   is_queue: boolean; is_stateless: boolean; endpoint: string; windows_show_results: boolean; problems: string[]; warnings: string[]; letter_errors?: string[];
   standbys: { standby_of: number; node: string; state: string; last_error: string }[];
 }

@@ -7,7 +7,6 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/state_read.hpp"
-#include "runtime/worker/failures/incarnations.hpp"
 #include "runtime/worker/state/run_id.hpp"
 
 #include <troupe/application.hpp>
@@ -309,22 +308,8 @@ bool context::has_dead_letter_topic() const { return !state_->settings.definitio
 
 void context::dead_letter(const outgoing_message& record, std::string_view error, std::string_view origin_topic) {
   require_turn();
-  const auto& actor = state_->settings.definition;
   require_dead_letter_topic(*state_, error);
-  if (origin_topic.empty() && !actor.inputs.empty())
-    origin_topic = actor.inputs.front();
-  outgoing_message letter{record.key, record.value, record.headers};
-  const auto timestamp = std::to_string(record.timestamp);
-  letter.headers.insert(letter.headers.end(), {{"troupe.origin.topic", origin_topic},
-                                               {"troupe.origin.timestamp", timestamp},
-                                               {"troupe.group", actor.name},
-                                               {"troupe.error", error}});
-  const auto incarnation = std::to_string(actor.incarnation);
-  if (actor.incarnation != worker::unrecorded_incarnation)
-    letter.headers.push_back({worker::incarnation_header, incarnation});
-  auto sent = worker::to_record(letter);
-  state_->causes.mark(*state_, sent);
-  state_->outputs.add_own_letter(actor.dead_letter_topic, std::move(sent));
+  worker::send_own_letter(*state_, record, error, origin_topic);
 }
 
 void context::dead_letter(const message& record, std::string_view error) {

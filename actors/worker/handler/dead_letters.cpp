@@ -63,17 +63,6 @@ client::new_record finished_letter(call_state& state, dead_letter letter, const 
   return record;
 }
 
-bool send_letter(call_state& state, dead_letter letter, const failed_record& failure) {
-  const auto& definition = state.settings.definition;
-  if (definition.dead_letter_topic.empty()) {
-    spdlog::warn("actor {}: dropping {}", definition.name,
-                 (letter.subject + state.quoting("", ": " + failure.error)).summary());
-    return false;
-  }
-  state.outputs.add(definition.dead_letter_topic, finished_letter(state, std::move(letter), failure));
-  return true;
-}
-
 /// Its request is done, so with its idempotency key a replay would pass for a retry.
 void send_as_late(call_state& state, dead_letter letter, const std::string& error) {
   std::erase_if(letter.record.headers,
@@ -83,7 +72,7 @@ void send_as_late(call_state& state, dead_letter letter, const std::string& erro
                                finished_letter(state, std::move(letter), {1, error}));
 }
 
-void require_failed_topic(const call_settings& settings) {
+void require_failed_topic(const call_settings& settings, std::string_view subject) {
   if (!settings.definition.uses_failed_topic() || !settings.failed_topic)
     return;
   const auto topic = metadata::letter_topic(settings.definition);
@@ -94,10 +83,22 @@ void require_failed_topic(const call_settings& settings) {
   const auto obstacle = settings.failed_topic->obstacle(catalog != nullptr);
   if (!obstacle)
     return;
-  const auto why = "a late record waits for topic '" + topic + "': " + *obstacle;
+  const auto why = fmt::format("{} waits for topic '{}': {}", subject, topic, *obstacle);
   if (*obstacle == failed_topic_access::being_created)
     throw outage{why};
   throw needs_operator{why};
+}
+
+bool send_letter(call_state& state, dead_letter letter, const failed_record& failure, bool has_topic) {
+  const auto& definition = state.settings.definition;
+  if (!has_topic) {
+    spdlog::warn("actor {}: dropping {}", definition.name,
+                 (letter.subject + state.quoting("", ": " + failure.error)).summary());
+    return false;
+  }
+  require_failed_topic(state.settings, "a skipped record");
+  state.outputs.add(metadata::letter_topic(definition), finished_letter(state, std::move(letter), failure));
+  return true;
 }
 
 dead_letter letter_of(const call_state& state, const message& input) {
@@ -154,11 +155,15 @@ dead_letter letter_of(call_state& state, const due_row& due) {
 } // namespace
 
 bool give_up(call_state& state, const message& input, const failed_record& failure) {
-  return send_letter(state, letter_of(state, input), failure);
+  return send_letter(state, letter_of(state, input), failure, !state.settings.definition.dead_letter_topic.empty());
+}
+
+bool skip_record(call_state& state, const message& input, const failed_record& failure) {
+  return send_letter(state, letter_of(state, input), failure, state.settings.definition.may_have_letters());
 }
 
 bool give_up(call_state& state, const due_row& due, const failed_record& failure) {
-  return send_letter(state, letter_of(state, due), failure);
+  return send_letter(state, letter_of(state, due), failure, state.settings.definition.may_have_letters());
 }
 
 void send_own_letter(call_state& state, const message& input, std::string error) {
@@ -166,8 +171,28 @@ void send_own_letter(call_state& state, const message& input, std::string error)
                                finished_letter(state, letter_of(state, input), {1, std::move(error)}));
 }
 
+void send_own_letter(call_state& state, const outgoing_message& record, std::string_view error,
+                     std::string_view origin_topic) {
+  require_failed_topic(state.settings, "a cancelled record");
+  const auto& actor = state.settings.definition;
+  if (origin_topic.empty() && !actor.inputs.empty())
+    origin_topic = actor.inputs.front();
+  outgoing_message letter{record.key, record.value, record.headers};
+  const auto timestamp = std::to_string(record.timestamp);
+  letter.headers.insert(letter.headers.end(), {{"troupe.origin.topic", origin_topic},
+                                               {"troupe.origin.timestamp", timestamp},
+                                               {"troupe.group", actor.name},
+                                               {"troupe.error", error}});
+  const auto incarnation = std::to_string(actor.incarnation);
+  if (actor.incarnation != unrecorded_incarnation)
+    letter.headers.push_back({incarnation_header, incarnation});
+  auto sent = to_record(letter);
+  state.causes.mark(state, sent);
+  state.outputs.add_own_letter(metadata::letter_topic(actor), std::move(sent));
+}
+
 void keep_late_record(call_state& state, const message& input, std::string error) {
-  require_failed_topic(state.settings);
+  require_failed_topic(state.settings, "a late record");
   const auto is_for_row = state.progress.timer != 0;
   if (state.is_replay || (state.record != nullptr && !is_for_row))
     state.lateness = std::move(error); // one letter, however many windows have found it late

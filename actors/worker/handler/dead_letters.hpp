@@ -7,10 +7,17 @@ namespace troupe::worker {
 
 /// These run on the handler's thread. Without a dead-letter topic they only log a warning, and return false.
 bool give_up(call_state& state, const message& input, const failed_record& failure);
+/// Without a dead-letter topic, only an operator gives up a record that is no ask, or a row. So these two also use
+/// NAME-failed, and throw retry_later while that cannot be written.
+bool skip_record(call_state& state, const message& input, const failed_record& failure);
 bool give_up(call_state& state, const due_row& due, const failed_record& failure);
 
 /// For context::dead_letter(). The actor must have a dead-letter topic.
 void send_own_letter(call_state& state, const message& input, std::string error);
+/// For a record that the handler has stored or made. The actor may also use NAME-failed; it then throws as
+/// skip_record().
+void send_own_letter(call_state& state, const outgoing_message& record, std::string_view error,
+                     std::string_view origin_topic);
 
 /// For a record that the handler has found late. Throws retry_later while its letter cannot be written.
 void keep_late_record(call_state& state, const message& input, std::string error);

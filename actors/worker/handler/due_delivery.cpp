@@ -169,15 +169,16 @@ void due_delivery::fire(due_row due, handler_step& step) {
   state_.progress.is_ask.store(false, std::memory_order_relaxed);
   time_.tables.waiting().begin(due);
   state_.stored_cause = stored_cause_of(due);
+  state_.held_row = std::move(due);
+  const auto& row = state_.held_row;
   if (auto dead = step.request.dead_timers.find(id); dead != step.request.dead_timers.end()) {
-    step.result.timers_dead_lettered += give_up(state_, due, dead->second) ? 1U : 0U;
+    step.result.timers_dead_lettered += give_up(state_, row, dead->second) ? 1U : 0U;
     step.result.given_up_timer = id;
     return;
   }
-  step.result.needs_newer_node = !due.is_result() && !(due.is_window() ? state_.takes_windows : state_.takes_timers);
+  step.result.needs_newer_node = !row.is_result() && !(row.is_window() ? state_.takes_windows : state_.takes_timers);
   state_.outputs.set_origin(origin_of_timer(id));
-  state_.held_row = std::move(due);
-  call_handler(state_.held_row);
+  call_handler(row);
 }
 
 bool due_delivery::defers_deletion() {

@@ -16,10 +16,11 @@ void failed_topic::open(const metadata::metadata_image& image) {
     return access_->set("the actor's definition has another use for that topic");
   if (claim())
     return;
-  const auto* changelog = image.find_topic(metadata::changelog_topic(definition.name));
-  if (changelog == nullptr || changelog->partitions.empty())
+  const auto* model =
+      image.find_topic(actor_.has_changelog() ? metadata::changelog_topic(definition.name) : definition.inputs.front());
+  if (model == nullptr || model->partitions.empty())
     return access_->set(failed_topic_access::being_created);
-  const auto replicas = static_cast<std::int16_t>(changelog->partitions.front().replication_factor());
+  const auto replicas = static_cast<std::int16_t>(model->partitions.front().replication_factor());
   create_failed_topic(self_, actor_, replicas, [this](const std::string& why) {
     if (!why.empty())
       access_->set("it cannot be created: " + why);

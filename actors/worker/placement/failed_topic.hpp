@@ -1,5 +1,5 @@
-// Creates or adopts NAME-failed, which takes the late records of an actor without a dead-letter topic. Part of a placed
-// actor's state.
+// Creates or adopts NAME-failed, which takes the late, skipped and cancelled records of an actor without a dead-letter
+// topic. Part of a placed actor's state.
 #pragma once
 
 #include "actors/worker/any_thread/failed_topic_access.hpp"
@@ -13,7 +13,7 @@ public:
   failed_topic(caf::event_based_actor* self, const placed_settings& actor);
 
   const std::shared_ptr<failed_topic_access>& access() const { return access_; }
-  /// `image` has the actor's changelog.
+  /// `image` has the actor's changelog, or else its first input, whose number of replicas the topic gets.
   void open(const metadata::metadata_image& image);
 
 private:

@@ -143,8 +143,9 @@ def binary_values_and_cancelled_calls_stop_no_instance():
         site.produce("in", [binary, "stuck", "next"], "--key", "ada")
         await_error(site, "raw", "status 500")
         stuck = site.run("actor", "calls", "raw", "--json").rows[0]["id"]
-        check_contains(site.run("actor", "cancel", "raw", "--id", stuck, "--yes").err, "records are dropped")
+        site.run("actor", "cancel", "raw", "--id", stuck, "--yes")
         expect(lambda: values(site, "raw-out"), [binary, "next"], "the responses")
+        check_equal(values(site, "raw-failed"), ["stuck"], "the cancelled records")
         expect(lambda: (values(site, "get-out"), values(site, "failed")), (["", ""], [binary]), "the other actor")
 
 

@@ -67,7 +67,7 @@ const callCard = instances => instances.some(one => one.open_calls > 0) && card(
 ]));
 
 /** @param {Actor} actor @param {InputRecord} record */
-function skipControls({ name: actor, dead_letter_topic: letters }, record) {
+function skipControls({ name: actor, letter_topic: letters }, record) {
   const where = `${record.topic}-${record.partition} offset ${record.offset}`;
   const run = () => change("actors/skip", { name: actor, ...record }).then(() => `${actor} will skip ${where}.`);
   const href = pageUrl("topic", { name: record.topic, partition: record.partition, offset: record.offset });
