@@ -95,8 +95,8 @@ void actor_metrics::collect(metrics::sink& to) const {
            &totals::open_calls);
   by_actor("troupe_placed_actor_calls_failing", kind::gauge,
            "Instances on this node that have an open call with an error.", &totals::failing_calls);
-  by_actor("troupe_placed_actor_late_records_total", kind::counter, "Records whose windows had all closed.",
-           &totals::late_records);
+  by_actor("troupe_placed_actor_late_records_total", kind::counter,
+           "Records that came after one of their windows had closed.", &totals::late_records);
   by_actor("troupe_placed_actor_late_records_dropped_total", kind::counter, "Late records that were sent to no topic.",
            &totals::dropped_late_records);
   by_actor("troupe_placed_actor_calls_expired_total", kind::counter, "Durable calls that have reached their deadline.",

@@ -163,11 +163,11 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
   worker::require_stored(state.stores, state.time().tables.set_idle(name_, idle_ms));
   const byte_store from{table};
   worker::window_table windows{table, {size_ms_, advance_ms_, options_.grace.count()}};
+  const auto closing_ms = watermark_for(state, windows, name_, watermark_ms);
   auto added = windows.add(
-      key, time_ms, watermark_for(state, windows, name_, watermark_ms),
-      [&](const auto& values) { return aggregate(from, values); }, given);
+      key, time_ms, closing_ms, [&](const auto& values) { return aggregate(from, values); }, given);
   worker::require_stored(state.stores, added);
-  if (!*added)
+  if (!*added || windows.misses_window(time_ms, closing_ms, given))
     note_late(state, in, input, options_);
   return *added;
 }

@@ -74,6 +74,15 @@ result<bool> window_table::add_to_fixed(std::string_view key, std::int64_t time_
   return is_added;
 }
 
+bool window_table::misses_window(std::int64_t time_ms, std::int64_t watermark_ms, const bounds& given) const {
+  if (spans_.advance_ms == 0)
+    return false;
+  if (!given.empty())
+    return std::ranges::min(given).second + spans_.grace_ms <= watermark_ms;
+  const auto first = time_ms < spans_.size_ms ? 0 : (time_ms - spans_.size_ms) / spans_.advance_ms + 1;
+  return first * spans_.advance_ms + spans_.size_ms + spans_.grace_ms <= watermark_ms;
+}
+
 result<bool> window_table::add_to_session(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
                                           const aggregator& aggregate) {
   const auto gap_ms = spans_.size_ms;

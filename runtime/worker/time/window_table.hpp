@@ -46,11 +46,13 @@ public:
 
   window_table(state_table& table, window_spans spans) : table_(table), spans_(spans) {}
 
-  /// Updates each open window that `time_ms` belongs to. False if there is none: the record is late.
+  /// Updates each open window that `time_ms` belongs to. False if there is none.
   /// Errors as state_table::set(); windows that were updated before stay so. `given` replaces the fixed windows
   /// that the spans imply.
   result<bool> add(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms, const aggregator& aggregate,
                    const bounds& given = {});
+  /// Whether a fixed window that `time_ms` belongs to has closed. Of overlapping ones, others may still be open.
+  bool misses_window(std::int64_t time_ms, std::int64_t watermark_ms, const bounds& given = {}) const;
   /// Applies the grace period to the open windows, if it has changed. Returns the lowest watermark to pass to add(), so
   /// that no window that has closed under a shorter period opens again. Errors as state_table::set().
   result<std::int64_t> apply_grace(std::int64_t watermark_ms);

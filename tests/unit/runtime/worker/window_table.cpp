@@ -76,10 +76,14 @@ CAF_TEST(hopping windows over disordered records match a model) {
       const auto time = i + draw(60);
       latest = std::max(latest, time);
       bool is_counted = false;
+      bool is_missed = false;
       for (std::int64_t start = 0; start <= time; start += advance)
         if (time < start + size && latest < start + size + grace)
           is_counted = ++model[{key, start, start + size}] > 0;
+        else if (time < start + size)
+          is_missed = true;
       CAF_REQUIRE(tested.add(key, time) == is_counted);
+      CAF_REQUIRE(tested.windows.misses_window(time, latest) == is_missed);
     }
     tested.advance(1'000);
     CAF_REQUIRE(tested.closed == model);
