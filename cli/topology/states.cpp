@@ -12,6 +12,7 @@
 #include "config/node/broker_settings.hpp"
 #include "config/node/listener.hpp"
 #include "runtime/metadata/configs/failed_jobs_topic.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/builtin_plan.hpp"
@@ -177,6 +178,22 @@ struct cluster_state_reader {
         });
   }
 
+  /// A user who may not read it gets the default for dead letters from the next plan, which sees the topic's configs.
+  result<void> read_default_retention() {
+    auto is_missing = [&](const auto& name) { return desired.topics.contains(name) && !state.topics.contains(name); };
+    if (std::ranges::none_of(desired.dead_letter_topics, is_missing))
+      return {};
+    const auto brokers = admin.describe_cluster().value_or(admin_client::cluster_info{}).brokers;
+    if (brokers.empty())
+      return {};
+    const auto configs =
+        admin.describe_configs({admin_client::resource_type::broker, std::to_string(brokers.front().id)});
+    for (const auto& entry : configs.value_or(std::vector<admin_client::config_entry>{}))
+      if (entry.name == "log.retention.ms")
+        state.default_retention_ms = entry.value.value_or("");
+    return {};
+  }
+
   result<void> read_quorum() {
     return admin.describe_quorum().map([&](const admin_client::quorum_info& quorum) {
       constexpr std::int64_t lag_max_ms = 3'000;
@@ -272,7 +289,13 @@ topology::desired_state desired_state_of(const config::topology& file) {
       desired.traits[actor.definition.name] = *traits;
     if (!actor.renamed_from.empty())
       desired.former_names[actor.definition.name] = actor.renamed_from;
+    if (!actor.definition.dead_letter_topic.empty())
+      desired.dead_letter_topics.insert(actor.definition.dead_letter_topic);
   }
+  for (const auto& [name, group] : file.groups)
+    if (const auto topic = group.configs.find(std::string{metadata::dead_letter_topic_config});
+        topic != group.configs.end())
+      desired.dead_letter_topics.insert(topic->second);
   if (file.declares_nodes)
     for (auto& node : file.nodes)
       desired.nodes[node.node_id] = {.name = node.name,
@@ -301,6 +324,7 @@ result<topology::cluster_state> read_cluster_state(admin_client& admin, const to
                                  {scope >= placement, &reader::read_brokers},
                                  {scope >= placement, &reader::read_balancer},
                                  {scope == additive || scope == everything, &reader::read_topic_configs},
+                                 {scope != placement, &reader::read_default_retention},
                                  {scope != missing || !desired.actors.empty(), &reader::read_actors},
                                  {!desired.actors.empty(), &reader::read_level},
                                  {scope == everything, &reader::read_changelog_owners},

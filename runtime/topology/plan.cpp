@@ -1,5 +1,6 @@
 #include "runtime/topology/plan.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -15,6 +16,7 @@
 #include "runtime/worker/rescale/rescalable.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 namespace troupe::topology {
 
@@ -113,6 +115,7 @@ public:
       if (former)
         rename(*former, name);
       check_topics(wanted);
+      check_input_sizes(wanted, existing);
       if (auto older = check_older_hosts(wanted, desired_, actual_))
         plan_.problems.push_back(std::move(*older));
       // While a cluster starts, the node with the type may not be up yet.
@@ -124,6 +127,16 @@ public:
   }
 
 private:
+  /// A dead letter waits for a person, so it is kept as long as in NAME-failed, unless the cluster keeps it longer.
+  desired_topic with_letter_retention(const std::string& name, desired_topic topic,
+                                      const std::string& default_ms) const {
+    constexpr std::chrono::milliseconds letter_retention = std::chrono::days{30};
+    const auto usual_ms = strings::to_number<std::int64_t>(default_ms).value_or(-1);
+    if (desired_.dead_letter_topics.contains(name) && usual_ms >= 0 && usual_ms < letter_retention.count())
+      topic.configs.try_emplace("retention.ms", std::to_string(letter_retention.count()));
+    return topic;
+  }
+
   void create(const std::string& name, const desired_topic& wanted) {
     auto brokers = std::count_if(actual_.brokers.begin(), actual_.brokers.end(), [&](auto& broker) {
       return !desired_.has_all_nodes || desired_.nodes.contains(broker.first);
@@ -140,7 +153,8 @@ private:
       what.details.push_back("replication factor: " + std::to_string(wanted.replication_factor));
     for (auto& [key, value] : wanted.configs)
       what.details.push_back(key + ": " + value);
-    plan_.changes.push_back({std::move(what), create_topic{wanted}});
+    plan_.changes.push_back(
+        {std::move(what), create_topic{with_letter_retention(name, wanted, actual_.default_retention_ms)}});
   }
 
   void resize(const std::string& name, std::int32_t wanted, std::int32_t existing) {
@@ -163,7 +177,8 @@ private:
   }
 
   void configure(const std::string& name, const desired_topic& wanted, const topic_state& existing) {
-    auto changes = difference(existing.overrides, wanted.configs);
+    auto changes = difference(existing.overrides,
+                              with_letter_retention(name, wanted, value_in(existing.defaults, "retention.ms")).configs);
     if (scope_ != plan_scope::everything)
       std::erase_if(changes, [](auto& one) { return !one.second; });
     change what{change_action::update, "topic", name};
@@ -171,9 +186,9 @@ private:
     for (auto& [key, value] : changes) {
       auto by_default = value_in(existing.defaults, key);
       auto from = value_in(existing.overrides, key, by_default);
-      what.details.push_back(transition(key, from, value.value_or(by_default + " (default)")));
-      what.discards_data |=
-          discards_of(config_transition{key, from, value.value_or(by_default), is_tiered}).has_value();
+      const auto to = value.value_or(by_default);
+      what.details.push_back(transition(key, from, wanted.configs.contains(key) ? to : to + " (default)"));
+      what.discards_data |= discards_of(config_transition{key, from, to, is_tiered}).has_value();
     }
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_topic{std::move(changes)}});
@@ -305,6 +320,30 @@ private:
     return sizes;
   }
 
+  /// Whether equal keys of its inputs may reach different instances, each with a state of its own.
+  bool may_split_keys(const metadata::actor_definition& actor) const {
+    const auto traits = declared_traits(actor);
+    return !actor.is_queue() && !is_singleton(actor) && worker::may_store_by_key(traits) && !traits.is_keyed()
+           && input_sizes(actor).size() > 1;
+  }
+
+  /// An actor that is stored with these inputs keeps running, and one of an unknown type may be right. Both get a
+  /// warning.
+  void check_input_sizes(const metadata::actor_definition& actor, const metadata::actor_definition* existing) {
+    const auto is_stored =
+        existing != nullptr && !is_singleton(*existing) && std::ranges::is_permutation(existing->inputs, actor.inputs);
+    auto sizes = input_sizes(actor);
+    sizes.erase(0);
+    if (is_stored || sizes.size() < 2 || !desired_.traits.contains(actor.name) || !may_split_keys(actor))
+      return;
+    plan_.problems.push_back({"actor", actor.name, "inputs",
+                              "the inputs of actor '" + actor.name + "' have " + std::to_string(*sizes.begin())
+                                  + " and " + std::to_string(*sizes.rbegin())
+                                  + " partitions, so equal keys would reach different instances",
+                              "give them the same count, set placement = \"singleton\", or give its type key_of(); a "
+                              "type without stores can declare `stateless`"});
+  }
+
   std::optional<std::int64_t> instances_of(const metadata::actor_definition& actor) const {
     auto sizes = input_sizes(actor);
     if (is_singleton(actor) || sizes.empty())
@@ -390,7 +429,7 @@ private:
     }
     if (existing && has_state(*existing))
       mark_unfit_state(*existing, wanted, what);
-    if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
+    if (may_split_keys(wanted))
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
     note_cycles(wanted, what);

@@ -62,6 +62,7 @@ struct desired_state {
   std::map<std::string, std::map<std::string, std::int16_t>> option_levels = {};
   /// The actors as the file states them, once add_defaults() has completed those in `actors`.
   std::map<std::string, metadata::actor_definition> stated_actors = {};
+  std::set<std::string> dead_letter_topics = {}; ///< those that its actors and groups name
 };
 
 struct partition_state {
@@ -111,6 +112,8 @@ struct cluster_state {
   actor_traits traits = {};                       ///< needed only for the actors that the file declares or renames
   std::vector<worker::node_report> programs = {}; ///< with the traits that running nodes report
   metadata::metadata_level level = metadata::metadata_level::latest; ///< needed only if the file declares an actor
+  /// The retention.ms of a new topic. Needed only if a dead-letter topic is to be created; empty if it is unknown.
+  std::string default_retention_ms = {};
 };
 
 } // namespace troupe::topology

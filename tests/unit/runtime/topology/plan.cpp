@@ -206,7 +206,39 @@ CAF_TEST(an actor that no node can host is a difference) {
   CAF_CHECK_EQUAL(summary(), "");
 }
 
-CAF_TEST(inputs with different partition counts are pointed out) {
+CAF_TEST(a new actor that would split the state of a key is refused and a stored one keeps running) {
+  desired.topics["u"] = {2};
+  auto& actor = desired.actors["a"] = {"a", "copy", {"t", "u"}};
+  for (const handler_traits right :
+       {handler_traits{.is_stateless = true}, {.repartitions = true}, {.is_entity = true}, {.writes_files = true}}) {
+    desired.traits["a"] = right;
+    CAF_CHECK_EQUAL(summary(), "+u[partitions: 2]+a[inputs: t,u][type: copy]");
+  }
+  desired.traits["a"] = {};
+  CAF_CHECK_EQUAL(summary(), "?actor a inputs+u[partitions: 2]");
+  actor.placement = metadata::actor_placement::singleton;
+  CAF_CHECK(!summary().starts_with('?'));
+  actor = {"a", "copy", {"t", "u"}};
+  actual.actors["a"] = {"a", "copy", {"t"}};
+  CAF_CHECK(summary().starts_with("?actor a inputs"));
+  actual.actors["a"] = actor;
+  actor.max_restarts = 7;
+  CAF_CHECK(!summary().starts_with('?') && summary().find("equal keys reach different") != std::string::npos);
+}
+
+CAF_TEST(a dead letter topic keeps 30 days unless the file or a longer default says otherwise) {
+  desired.dead_letter_topics = {"t"};
+  CAF_CHECK_EQUAL(summary(), "~t[retention.ms: 50 -> 2592000000 (default)]");
+  for (const auto* longer : {"-1", "2592000001"}) {
+    actual.topics["t"].defaults["retention.ms"] = longer;
+    CAF_CHECK_EQUAL(summary(), "");
+  }
+  actual.topics["t"].defaults["retention.ms"] = "50";
+  desired.topics["t"].configs["retention.ms"] = "60";
+  CAF_CHECK_EQUAL(summary(), "~t[retention.ms: 50 -> 60]");
+}
+
+CAF_TEST(inputs with different partition counts are pointed out for an unknown type) {
   desired.topics["u"] = {2};
   desired.actors["a"] = {"a", "copy", {"t", "u"}};
   CAF_CHECK(summary().find("equal keys reach different instances") != std::string::npos);
@@ -325,8 +357,9 @@ CAF_TEST(late records are kept by default once the cluster can store that) {
   };
   CAF_CHECK(keeps({}) && keeps({.traits = handler_traits{.has_windows = true}}));
   CAF_CHECK(!keeps({.level = metadata::metadata_level::lowest_served}));
-  CAF_CHECK(!keeps({.traits = handler_traits{.ignores_event_time = true}}));
-  CAF_CHECK(!keeps({.traits = handler_traits{.has_late_output = true}}));
+  const defaults_context stateless{.traits = handler_traits{.is_stateless = true}};
+  CAF_CHECK(keeps(stateless)); // for the records that are skipped
+  CAF_CHECK(!with_defaults({"a", "any", {"t"}, {"a-failed"}}, stateless).uses_failed_topic());
 }
 
 CAF_TEST(gaps and unknown zones fail by default once the cluster can store that) {
