@@ -6,6 +6,7 @@
 #include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/cluster_view.hpp"
+#include "actors/operations/expiring_input.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/tier/borrowed_objects.hpp"
@@ -131,11 +132,12 @@ void check_actors(admin_client& client, cluster_status& status) {
                       std::back_inserter(status.warnings));
 }
 
-std::string dead_letter_advice(const metadata::actor_definition& actor) {
-  if (actor.uses_failed_topic())
-    return "they were late for their windows: raise `grace`, and dismiss them with `troupe actor replay " + actor.name
-           + " --skip`";
-  return "once their cause is fixed, run `troupe actor replay " + actor.name + "`";
+std::string dead_letter_advice(const metadata::actor_definition& actor, const handler_traits& traits) {
+  auto advice = "once their cause is fixed, run `troupe actor replay " + actor.name + "`";
+  if (actor.uses_failed_topic() && !traits.is_stateless && !traits.ignores_event_time)
+    advice += ". If they were late for their windows, raise `grace`, and dismiss them with `troupe actor replay "
+              + actor.name + " --skip`";
+  return advice;
 }
 
 /// `subject` begins the warning.
@@ -155,7 +157,7 @@ void check_dead_letters(admin_client& client, cluster_status& status) {
     if (waiting->letters > 0) {
       status.with_dead_letters.insert(name);
       status.warnings.push_back("actor " + name + " has dead letters in topic '" + metadata::letter_topic(actor) + "'; "
-                                + dead_letter_advice(actor));
+                                + dead_letter_advice(actor, read_traits(client, actor)));
     } else if (!waiting->is_complete) {
       warn_of_uncounted_letters("actor " + name, "troupe actor replay " + name, status);
     }
@@ -189,6 +191,41 @@ bool has_start_below_log(admin_client& client, const std::string& group) {
   return false;
 }
 
+void warn_of_expiry(admin_client& client, const std::string& subject, const admin_client::topic_offsets& positions,
+                    cluster_status& status) {
+  for (const auto& topic : topics_near_expiry(client, positions))
+    status.warnings.push_back(subject + " in topic '" + topic
+                              + "' that are older than half of its retention.ms; handle them "
+                                "before they are deleted, or raise that config");
+}
+
+/// A partition without a commit is read from its start.
+void check_unread_input(admin_client& client, cluster_status& status) {
+  for (const auto& [name, actor] : admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{})) {
+    if (actor.is_queue() || actor.inputs.empty())
+      continue;
+    auto committed = client.committed_offsets(name);
+    if (!committed)
+      continue;
+    admin_client::topic_offsets behind;
+    for (const auto& input : actor.inputs)
+      for (const auto& [partition, end] :
+           client.list_offsets(input, admin_client::latest, true).value_or(admin_client::partition_offsets{}))
+        if (const auto next = std::max((*committed)[input][partition], offset{0}); next < end)
+          behind[input][partition] = next;
+    warn_of_expiry(client, "actor " + name + " has unread records", behind, status);
+  }
+}
+
+void check_unfinished_jobs(admin_client& client, const std::string& group, cluster_status& status) {
+  admin_client::topic_offsets behind;
+  for (const auto& [topic, partitions] : client.share_offsets(group).value_or(admin_client::share_positions{}))
+    for (const auto& [partition, position] : partitions)
+      if (position.lag > 0)
+        behind[topic][partition] = position.start;
+  warn_of_expiry(client, "share group " + printable(group) + " has unfinished jobs", behind, status);
+}
+
 void check_queues(admin_client& client, cluster_status& status) {
   constexpr std::int64_t loss_warning_ms = 24 * 3'600'000;
   for (const auto& group : client.list_groups().value_or(std::vector<admin_client::group_listing>{})) {
@@ -213,6 +250,8 @@ void check_queues(admin_client& client, cluster_status& status) {
           + " has no worker, and retention has deleted unfinished jobs of it; start a worker, or delete the group");
     if (failures->failed > failures->discarded)
       check_queue_letters(client, group.name, failures->failed, status);
+    if (group.is_share())
+      check_unfinished_jobs(client, group.name, status);
   }
 }
 
@@ -261,7 +300,7 @@ result<cluster_status> read_cluster_status(admin_client& client, const status_op
   for (auto check : {check_tiers, check_links, check_balancer})
     if (!options.is_cancelled())
       check(impatient, status);
-  for (auto check : {check_dead_letters, check_queues})
+  for (auto check : {check_dead_letters, check_unread_input, check_queues})
     if (!options.is_cancelled() && status.leaderless.count == 0 && status.controller >= 0)
       check(impatient, status);
   if (!options.is_cancelled())
