@@ -213,8 +213,10 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
                     "Restore what is readable of a damaged partition, which may be nothing");
   command->add_flag("--without-schemas", choices.is_without_schemas,
                     "Restore records although their schema ids are missing or mean other schemas in this cluster");
+  command->add_flag("--without-acls", choices.is_without_acls,
+                    "Restore into a cluster without an authorizer, although the source had ACLs");
   command->add_flag("--abandon", arguments->abandons, "Give up every unfinished restore; what it has restored stays")
-      ->excludes("--topic", "--as", "--deleted", "--writer", "--skip-damaged", "--without-schemas");
+      ->excludes("--topic", "--as", "--deleted", "--writer", "--skip-damaged", "--without-schemas", "--without-acls");
   command->add_flag("--dry-run", arguments->is_dry_run,
                     "Show the plan, make every check and change nothing; works without a cluster");
   command->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");

@@ -187,11 +187,17 @@ void plan_restored_acls(const std::optional<restore_target>& target, restore_pla
           acl.name = topic.name;
           plan.acls.push_back(std::move(acl));
         }
-  if (!plan.acls.empty() && target && !target->has_authorizer) {
-    plan.acls.clear();
-    plan.notes.emplace_back("the ACLs are not restored, because this cluster has no authorizer: every client can read "
-                            "and write every topic");
-  }
+  // Any ACL shows that the source was protected: a topic without one of its own was closed, or covered by a prefix.
+  if (!target || target->has_authorizer || security.find_acls({}).empty())
+    return;
+  plan.acls.clear();
+  const std::string danger = "the ACLs are not restored, because this cluster has no authorizer: every client can read "
+                             "and write every topic";
+  const auto is_own = target->cluster_id == plan.snapshot.image->cluster_id(); // it was as open before
+  if (plan.choices.is_without_acls || is_own)
+    plan.notes.push_back(danger);
+  else
+    plan.blockers.push_back(danger + "; set authorizer_enable = true on its nodes, or accept that with --without-acls");
 }
 
 /// A restore must not grant access that the cluster has revoked.

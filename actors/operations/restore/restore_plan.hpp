@@ -25,6 +25,7 @@ struct restore_choices {
   std::optional<metadata::writer_token> writer{}; ///< whose history counts, where there are several
   std::string command{};                          ///< that finishes the restore, unless it is `troupe restore`
   bool lists_all = false;                         ///< messages shorten no list
+  bool is_without_acls = false; ///< records that ACLs have protected may come back in a cluster without an authorizer
 
   bool is_whole_cluster() const { return topics.empty(); }
 };

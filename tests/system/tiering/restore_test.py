@@ -427,9 +427,10 @@ def mistakes_and_damage():
             target.run("restore", "--from", f"{url}-typo", code=1).text,
             f"no backup at {url}-typo: check --from; the cluster's object_store is {url}",
         )
-        check_contains(target.run("restore", "--from", url, code=1).text, "--yes")
+        check_contains(target.run("restore", "--from", url, "--yes", code=1).text, "no authorizer", "--without-acls")
+        check_contains(target.run("restore", "--from", url, "--without-acls", code=1).text, "--yes")
         check_equal(target.run("topic", "list").out.split(), ["taken"], "the topics without a confirmation")
-        text = troupe("restore", "--config", target.file, "--yes", code=1).text
+        text = troupe("restore", "--config", target.file, "--yes", "--without-acls", code=1).text
         check_contains(
             text,
             "an older snapshot is used",
@@ -447,7 +448,7 @@ def mistakes_and_damage():
             "what is restored despite that",
         )
         target.run("topic", "delete", "taken")
-        target.restore("--skip-damaged")
+        target.restore("--skip-damaged", "--without-acls")
         check_equal((len(target.records("taken")), {one[0] for one in target.records("broken")}), (20, {1}), "the rest")
 
 

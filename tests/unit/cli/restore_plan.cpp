@@ -112,8 +112,18 @@ CAF_TEST(one topic brings its offsets and ACLs under the new name) {
   CAF_CHECK(offset_in(made, "g", "copy").next == offset{50});
   CAF_CHECK(made.acls.size() == 1 && made.acls[0].name == "copy");
   target.has_authorizer = false;
+  choices.is_without_acls = true;
   made = plan();
-  CAF_CHECK(made.acls.empty() && mentions(made.notes, "no authorizer"));
+  CAF_CHECK(made.acls.empty() && made.blockers.empty() && mentions(made.notes, "no authorizer"));
+}
+
+CAF_TEST(records that any ACL has protected are not restored into an open cluster) {
+  target.has_authorizer = false;
+  CAF_CHECK(plan().blockers.empty());
+  change(metadata::acl_record{{.name = "other", .principal = "User:bob"}});
+  CAF_CHECK(mentions(plan().blockers, "--without-acls"));
+  choices = {{"orders"}};
+  CAF_CHECK(mentions(plan().blockers, "--without-acls"));
 }
 
 CAF_TEST(only a topic that is known never to have had a record is replaced) {
