@@ -40,6 +40,7 @@ std::string initial_topology(const init_arguments& arguments, const std::filesys
       "\n# Even out the brokers, and recreate the replicas of one that is away for 15 minutes.\nauto_balance = true\n";
   text += "\n# With an object_store, `troupe restore --topic` can bring a deleted topic back for so long.\n"
           "remote_deletion_delay_ms = \"1d\"\n";
+  text += "\n# A write to a mistyped topic fails, instead of creating that topic.\nauto_create_topics_enable = false\n";
   if (arguments.is_secure) {
     text += "\nsecurity_protocol = \"SASL_SSL\"\ntls_directory = " + path("certs") + '\n';
     text += "ssl_principal_mapping_rules = 'RULE:^CN=([^,]+)$/$1/,DEFAULT'\n";

@@ -104,6 +104,12 @@ def quotas_are_set_listed_and_deleted(made):
 
 
 @cases.case
+def a_write_to_a_mistyped_topic_fails(made):
+    made.admin("produce", "odrers", "--delivery-timeout", "3s", input=b"one\n", code=1)
+    check("odrers" not in made.admin("topic", "list").out, "the topic was created")
+
+
+@cases.case
 def a_topology_is_applied_once_and_shows_no_secret(made):
     file = made.folder / "app.toml"
     file.write_text(RESOURCES)
