@@ -9,7 +9,7 @@ namespace troupe::command {
 struct replay_arguments {
   connection_arguments connection;
   bool is_json = false;
-  bool is_confirmed = false; ///< only `group replay` asks
+  bool is_confirmed = false;
   std::string name;
   operations::replay_options options;
 

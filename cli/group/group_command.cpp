@@ -75,13 +75,13 @@ int replay_group_letters(const replay_arguments& given, const streams& to, admin
   if (!plan->other_groups.empty()) // later letters may be of other topics, whose readers were not named
     arguments.options.until = plan->until;
   auto is_first = true;
-  auto warnings = [&] {
+  auto recheck = [&] {
     if (!std::exchange(is_first, false))
       plan = plan_queue_replay(arguments, client).value_or(*plan);
     return plan->warnings();
   };
   const discard_prompt prompt{arguments.is_confirmed, arguments.options.only_checks, arguments.is_json};
-  if (!prompt.allows(to, warnings, &client))
+  if (!prompt.allows_risk(to, "repeats jobs for other groups", plan->warnings(), client, recheck))
     return exit_failed;
   auto done = run_replay(arguments, to, client, operations::replay_queue_letters);
   if (done && arguments.options.only_checks)
@@ -120,7 +120,7 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
   replay->add_option("GROUP", replay.arguments->name, "The name of the group")->required();
   replay.arguments->add_to(*replay.app);
   replay->add_flag("-y,--yes", replay.arguments->is_confirmed,
-                   "Do not ask on a terminal if other groups would get the jobs too");
+                   "Do not ask, although other groups would get the jobs too");
   for (const auto& added : {forget, config, offsets})
     added
         ->add_option_function<std::string>(

@@ -1,4 +1,5 @@
 // troupe group offsets and reset-offsets
+#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/offset_file.hpp"
 #include "cli/common/json.hpp"
@@ -38,6 +39,24 @@ void show(const group_arguments& arguments, const streams& to, const operations:
     to.out << table.str();
 }
 
+/// Such a target is likely a mistake, such as a timestamp without its @, and would skip all records.
+bool is_beyond_end(const operations::offset_reset& request, const operations::offset_reset_plan& plan,
+                   std::int64_t now_ms) {
+  constexpr std::int64_t clock_difference_max_ms = 60'000;
+  const auto* where = std::get_if<admin_requests::start_point>(&request.target);
+  auto has_records = [](const auto& topic) {
+    return std::ranges::any_of(topic.second, [](const auto& one) { return one.second > offset{0}; });
+  };
+  if (where == nullptr || std::ranges::none_of(plan.after, has_records))
+    return false;
+  if (where->where == admin_requests::start_point::kind::at_time)
+    return where->number > now_ms + clock_difference_max_ms;
+  auto ends_before = [&](const auto& topic) {
+    return std::ranges::all_of(topic.second, [&](const auto& one) { return one.second < offset{where->number}; });
+  };
+  return where->where == admin_requests::start_point::kind::at_offset && std::ranges::all_of(plan.after, ends_before);
+}
+
 int reset_group(const group_arguments& arguments, const operations::offset_reset& request, const streams& to,
                 admin_client& client) {
   auto plan = operations::plan_offset_reset(client, request);
@@ -47,12 +66,22 @@ int reset_group(const group_arguments& arguments, const operations::offset_reset
     report_new_group(to, client, plan->group,
                      std::string{"setting its offsets creates it as a "}
                          + (plan->is_share ? "share group" : "consumer group (--queue creates a share group)"));
-  auto discards = [&] { return plan->discards(); };
-  if (!arguments.prompt().allows(to, discards, &client))
+  const auto is_beyond = is_beyond_end(request, *plan, admin_requests::wall_ms_of(client));
+  auto discards = [&] {
+    auto all = plan->discards();
+    if (is_beyond)
+      all.push_back("'" + arguments.where
+                    + "' is in the future or beyond the end of every partition. A time begins with @, and `--to end` "
+                      "skips all records.");
+    return all;
+  };
+  const auto prompt = arguments.prompt();
+  if (!(is_beyond ? prompt.allows_risk(to, "skips all records", discards(), client)
+                  : prompt.allows(to, discards, &client)))
     return exit_failed;
   if (auto done = plan->apply(client, arguments.only_shows); !done)
     return report(to, done.error());
-  show(arguments, to, *plan, arguments.prompt().preview(client, discards));
+  show(arguments, to, *plan, prompt.preview(client, discards));
   return exit_done;
 }
 

@@ -30,6 +30,12 @@ bool discard_prompt::allows(const streams& to, const std::function<operations::d
 bool discard_prompt::allows_alteration(const streams& to, const operations::discard_list& warnings,
                                        admin_client& cluster,
                                        const std::function<operations::discard_list()>& recheck) const {
+  return allows_risk(to, "discards data", warnings, cluster, recheck);
+}
+
+bool discard_prompt::allows_risk(const streams& to, std::string_view effect, const operations::discard_list& warnings,
+                                 admin_client& cluster,
+                                 const std::function<operations::discard_list()>& recheck) const {
   const auto needs_answer = !warnings.empty() && !is_confirmed && !is_dry_run;
   if (!is_json || needs_answer)
     print_discards(to, warnings);
@@ -39,7 +45,7 @@ bool discard_prompt::allows_alteration(const streams& to, const operations::disc
   };
   if (!needs_answer || (!is_json && is_typed_on_terminal() && is_accepted()))
     return true;
-  report(to, "this change discards data, so it was not made; confirm it on a terminal or with --yes");
+  report(to, "this change " + std::string{effect} + ", so it was not made; confirm it on a terminal or with --yes");
   return false;
 }
 

@@ -22,6 +22,9 @@ struct discard_prompt {
   /// returns only the warnings that depend on the cluster's state.
   bool allows_alteration(const streams& to, const operations::discard_list& warnings, admin_client& cluster,
                          const std::function<operations::discard_list()>& recheck = {}) const;
+  /// The same for a change that may do other harm. `effect` completes "this change ...".
+  bool allows_risk(const streams& to, std::string_view effect, const operations::discard_list& warnings,
+                   admin_client& cluster, const std::function<operations::discard_list()>& recheck = {}) const;
   /// The members that a dry run adds to its JSON.
   json preview(admin_client& client, const std::function<operations::discard_list()>& find) const;
 };

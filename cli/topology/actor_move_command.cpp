@@ -3,11 +3,13 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/operations/actor/actor_moves.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/replay_arguments.hpp"
+#include "cli/topic/discard_prompt.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -123,15 +125,27 @@ std::int64_t watermark_of_actor(admin_client& admin, const std::string& name) {
   return latest_ms;
 }
 
-void warn_of_late_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto watermark_ms = watermark_of_actor(admin, arguments.name);
+bool has_letters_to_send(const replay_arguments& arguments, admin_client& admin) {
   auto first_only = arguments.options;
   first_only.only_checks = true;
   first_only.count = 1;
-  if (watermark_ms >= 0
-      && !operations::replay_dead_letters(admin, arguments.name, first_only)
+  return !operations::replay_dead_letters(admin, arguments.name, first_only)
               .value_or(operations::replay_report{})
-              .records.empty())
+              .records.empty();
+}
+
+operations::discard_list overwrite_warnings(const replay_arguments& arguments, admin_client& admin) {
+  if (!operations::writes_rows(operations::read_traits(admin, arguments.name))
+      || !has_letters_to_send(arguments, admin))
+    return {};
+  return {
+      "Actor '" + arguments.name
+      + "' writes to another system. Where it keeps one row for each key, a replayed record overwrites any later one."};
+}
+
+void warn_of_late_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto watermark_ms = watermark_of_actor(admin, arguments.name);
+  if (watermark_ms >= 0 && has_letters_to_send(arguments, admin))
     to.err
         << "warning: the watermark of actor " << arguments.name << " is at "
         << operations::utc_text(timestamp_ms{watermark_ms})
@@ -145,6 +159,9 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
   const auto skips = arguments.options.skips;
   if (!skips)
     warn_of_late_letters(arguments, to, admin);
+  const discard_prompt prompt{arguments.is_confirmed, only_shows, arguments.is_json};
+  if (!skips && !prompt.allows_risk(to, "may overwrite newer data", overwrite_warnings(arguments, admin), admin))
+    return exit_failed;
   auto done = run_replay(arguments, to, admin, operations::replay_dead_letters);
   if (done && only_shows)
     done = operations::check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
@@ -195,6 +212,8 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
   replay.arguments->add_to(*replay.app);
   replay->add_flag("--skip", replay.arguments->options.skips,
                    "Send nothing, and let no later replay send these letters. They stay in their topic");
+  replay->add_flag("-y,--yes", replay.arguments->is_confirmed,
+                   "Do not ask, although the letters of a sink may overwrite newer rows");
   for (const auto& added : {rescale, rename})
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
   for (const auto& added : {rescale, rename})

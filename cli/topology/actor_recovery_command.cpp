@@ -24,6 +24,7 @@ struct actor_recovery_arguments {
   std::string where = "beginning";
   bool keeps_offsets = false;
   bool is_confirmed = false;
+  bool is_forced = false;
   selection_arguments selection;
 };
 
@@ -41,7 +42,7 @@ operations::discard_list skip_discards(admin_client& admin, const std::string& n
   }
   const auto has_existing_records = discards.size() < records.size();
   const auto actor = admin_requests::find_actor(admin, name);
-  if (has_existing_records && actor && actor->dead_letter_topic.empty())
+  if (has_existing_records && actor && !actor->may_have_letters())
     discards.emplace_back("The actor has no dead-letter topic, so it drops what it skips.");
   return discards;
 }
@@ -116,6 +117,9 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
     return report(to, metadata::unowned_topic_error(arguments.name, *plan->unverified_role));
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
+  if (plan->repeats_failed_asks && !arguments.is_forced)
+    return report(to, "nothing was changed, because asks could take effect although their callers were told that they "
+                      "had failed; --force accepts that");
   if (plan->may_reorder)
     to.err << "note: if a key has records in several partitions, as after a rescale or with clients that partition "
               "differently, they are merged by time. That is their former order only if their times ascend\n";
@@ -142,8 +146,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
 void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
   auto skip = add_listing_command(
       actor, chosen, "skip",
-      "Skip the records that an actor's instances are failing on. They go to its dead-letter topic, or are\n"
-      "dropped if it has none. The actor is paused for a moment.",
+      "Skip the records that an actor's instances are failing on. They go to its dead-letter topic, or else\n"
+      "to ACTOR-failed. The actor is paused for a moment.",
       "  troupe actor skip counter --dry-run\n  troupe actor skip counter --topic orders --partition 2 --offset 17\n",
       skip_actor_records);
   auto reset = add_listing_command(
@@ -174,7 +178,9 @@ void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
                             ->add_flag("--keep-offsets", reset.arguments->keeps_offsets,
                                        "Continue at the committed offsets, with empty stores")
                             ->excludes(where);
-  reset.arguments->selection.add_to(*reset.app, {where, keeps_offsets});
+  auto* force = reset->add_flag("--force", reset.arguments->is_forced,
+                                "Also if the actor no longer knows all the asks that have failed");
+  reset.arguments->selection.add_to(*reset.app, {where, keeps_offsets, force});
   reset->add_flag("-y,--yes", reset.arguments->is_confirmed, "Discard the state without asking");
 }
 

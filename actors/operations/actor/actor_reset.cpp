@@ -126,13 +126,24 @@ std::vector<std::string> reset_warnings(admin_client& admin, const metadata::act
                           }))
     warnings.emplace_back(
         "open calls are dropped, and records that are read again call their tasks again, with new ids");
-  for (const auto& [input, position] : fetch_group_commits(admin, actor.name, false).value_or(client::offset_map{}))
-    if (const auto runs = worker::parse_input_mark(position.metadata).failed_asks;
-        runs.size() >= worker::failed_ask_runs_max)
-      warnings.push_back("asks that failed before " + input.to_string() + " offset "
-                         + std::to_string(runs.begin()->first)
-                         + " are no longer known, and may take effect when they are read again");
   return warnings;
+}
+
+/// For a plan that moves the offsets. Only the latest runs of failed asks are remembered.
+void note_forgotten_asks(admin_client& admin, actor_reset& plan) {
+  for (const auto& [input, position] : fetch_group_commits(admin, plan.name, false).value_or(client::offset_map{})) {
+    const auto runs = worker::parse_input_mark(position.metadata).failed_asks;
+    const auto starts = plan.offsets->find(input.topic);
+    if (runs.size() < worker::failed_ask_runs_max || starts == plan.offsets->end())
+      continue;
+    const auto start = starts->second.find(input.partition);
+    if (start == starts->second.end() || start->second >= offset{runs.begin()->first})
+      continue;
+    plan.repeats_failed_asks = true;
+    plan.warnings.push_back("asks that failed before " + input.to_string() + " offset "
+                            + std::to_string(runs.begin()->first)
+                            + " are no longer known, and may take effect when they are read again");
+  }
 }
 
 } // namespace
@@ -177,6 +188,12 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
       return fail(std::move(planned));
   if (plan.changelog)
     std::ranges::move(reset_warnings(admin, actor), std::back_inserter(plan.warnings));
+  if (where)
+    note_forgotten_asks(admin, plan);
+  const auto reads_again = where && where->where != admin_requests::start_point::kind::end && !actor.inputs.empty();
+  if (reads_again && writes_rows(read_traits(admin, actor)))
+    plan.warnings.emplace_back("the actor writes its input to the other system again, so a table that it appends to "
+                               "gets each row twice unless you empty it first");
   return plan;
 }
 

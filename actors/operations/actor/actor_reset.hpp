@@ -20,6 +20,7 @@ struct actor_reset {
   std::vector<metadata::topic_role> emptied_roles{};
   /// One with records that are not known to be the actor's, but that it could go on using; see topic_standing.
   std::optional<metadata::topic_role> unverified_role{};
+  bool repeats_failed_asks = false; ///< it reads asks again of which it no longer knows whether they have failed
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

@@ -94,6 +94,19 @@ def a_dry_run_in_json_has_the_plan(broker):
 
 
 @cases.case
+def a_script_cannot_reset_beyond_the_end_without_yes(broker):
+    topic = filled(broker, "beyond")
+    reset = ("group", "reset-offsets", "b", "-t", topic, "--to")
+    broker.run(*reset, 0)
+    for target in 6, 1769860800000, "@2999-01-01T00:00:00Z":
+        for flags in [], ["--json"]:
+            check_contains(broker.refused(*reset, target, *flags), "skips 5 records", "beyond the end", "--yes")
+    for target in [5], ["end"], [6, "--yes"]:
+        broker.run(*reset, 0)
+        check_equal(broker.run(*reset, *target, "--json").json["offset"], 5, str(target))
+
+
+@cases.case
 def a_password_is_typed_twice(broker):
     for typed, code in ("one\ntwo", 2), ("one\none", 0):
         check_equal(on_terminal(broker, typed, "user", "create", "ada")[0], code, repr(typed))

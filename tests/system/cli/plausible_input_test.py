@@ -65,7 +65,7 @@ def a_time_in_another_unit_gets_a_warning(broker):
         (20260131120000, 1769860800 * 10**6, 1769860800 * 10**9),
     )
     for time in past + future:
-        for command in "group reset-offsets timed --to", "consume times -e --from":
+        for command in "group reset-offsets timed --yes --to", "consume times -e --from":
             check_contains(broker.run(*command.split(), f"@{time}").err, "warning", "is milliseconds")
         done = broker.run(
             "topic", "delete-records", "times", "--yes", "--before", f"@{time}", code=0 if time in past else 2

@@ -196,11 +196,13 @@ def a_replayed_letter_is_written_although_its_offset_is_lower(version=None):
         report.send(sale(1), sale(2), sale(3, -1), sale(4, -1))
         report.check_letters(3, 4)
         report.sql("ALTER TABLE sales DROP CONSTRAINT sales_price_check, ADD CHECK (id <> 4)")
-        report.run("actor", "replay", "report")
+        check_contains(report.run("actor", "replay", "report", code=1).err, "overwrites any later one", "--yes")
+        check_contains(report.run("actor", "reset", "report", "--dry-run").err, "each row twice")
+        report.run("actor", "replay", "report", "--yes")
         report.expect_ids([1, 2, 3])
         expect(lambda: len(report.letters()), 3, "the dead letters")
         report.sql("ALTER TABLE sales DROP CONSTRAINT sales_id_check")
-        report.run("actor", "replay", "report")
+        report.run("actor", "replay", "report", "--yes")
         report.expect_ids([1, 2, 3, 4])
 
 

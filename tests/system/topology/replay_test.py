@@ -205,6 +205,8 @@ def the_replay_of_a_queue_names_the_other_groups_and_asks(broker):
     check_equal(preview["other_groups"], ["billing"], "the groups in the console")
     code, screen = on_terminal(broker, "no", "group", "replay", "workers")
     check(code == 1 and "group 'billing'" in screen and "Type yes" in screen, screen)
+    for flags in [], ["--json"]:
+        check_contains(broker.refused("group", "replay", "workers", *flags), "group 'billing'", "--yes")
     check_equal(broker.values("jobs"), ["1"], "the jobs after a refusal")
     check_equal(on_terminal(broker, "", "group", "replay", "workers", "--yes")[0], 0, "the exit code with --yes")
     check_equal(broker.values("jobs"), ["1", "1"], "the jobs")

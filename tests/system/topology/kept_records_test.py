@@ -1,0 +1,167 @@
+"""With default settings, no record is lost, left out of a window or applied twice without a letter or a question."""
+
+import json
+import time
+
+import console_api
+import node
+import process
+from report import Cases, check, check_contains, check_equal, expect, main
+
+cases = Cases("kept_records")
+MINUTE_MS = 60_000
+DAY_MS = 24 * 60 * MINUTE_MS
+
+
+def apply(broker, name, text):
+    file = broker.folder / f"{name}.toml"
+    file.write_text(text.replace("@", name))
+    broker.run("apply", file, "--yes", deadline_s=90)
+    return file
+
+
+def apply_script(broker, name, script, extra=""):
+    text = f"""
+        topic = [{{name = "@-in", partitions = 1}}, {{name = "@-out"}}]
+        [[actor]]
+        name = "@"
+        type = "lua"
+        inputs = ["@-in"]
+        outputs = ["@-out"]
+        options.script = "{script}"
+        {extra}"""
+    apply(broker, name, text)
+
+
+def committed(broker, topic):
+    return broker.values(topic, "--isolation", "read_committed")
+
+
+def status(broker):
+    return broker.run("status", "--admin", "none", code=None).text
+
+
+def skip(broker, name):
+    expect(lambda: broker.run("actor", "skip", name, "--dry-run", code=None).returncode, 0, "a failure to skip")
+    return broker.run("actor", "skip", name, deadline_s=90).text
+
+
+@cases.case
+def a_skipped_record_is_kept_for_a_replay(broker):
+    script = "function handle(record) BUG troupe.send('@-out', nil, record.value) end"
+    broken = script.replace("BUG", "if tostring(record.value) == '2' then error('a bug') end")
+    for name, extra in ("kept", 'principal = "User:app"\ngrant_acls = true'), ("dropped", 'late_records = "drop"'):
+        apply_script(broker, name, broken, extra)
+        broker.produce(f"{name}-in", ["1", "2", "3"])
+        check_equal("drops what it skips" in skip(broker, name), name == "dropped", "the warning")
+        expect(lambda: committed(broker, f"{name}-out"), ["1", "3"], "the outputs")  # noqa: B023
+        apply_script(broker, name, script.replace("BUG", ""), extra)
+    check("dropped-failed" not in broker.run("topic", "list").out, "a topic for letters that are not wanted")
+    check_equal(committed(broker, "kept-failed"), ["2"], "the letters")
+    check_contains(status(broker), "dead letters in topic 'kept-failed'")
+    broker.run("actor", "replay", "kept", deadline_s=90)
+    expect(lambda: committed(broker, "kept-out"), ["1", "3", "2"], "the outputs after the replay")
+
+
+@cases.case
+def a_skipped_timer_is_kept_for_a_replay(broker):
+    script = "function handle(record, state) troupe.schedule('t', 1) end function expired(timer, state) BODY end"
+    apply_script(broker, "timed", script.replace("BODY", "error('a bug')"))
+    broker.produce("timed-in", ["1"], "--key", "ada")
+    skip(broker, "timed")
+    expect(lambda: "dead letters in topic 'timed-failed'" in status(broker), True, "the letter")
+    apply_script(broker, "timed", script.replace("BODY", "troupe.send('@-out', timer.key, timer.name)"))
+    broker.run("actor", "replay", "timed", deadline_s=90)
+    expect(lambda: committed(broker, "timed-out"), ["t"], "the outputs after the replay")
+
+
+@cases.case
+def a_record_that_misses_one_of_its_windows_is_a_letter_and_counts_once_in_the_others(broker):
+    text = """
+        topic = [{name = "@-in", partitions = 1}, {name = "@-out", partitions = 1}]
+        [[actor]]
+        name = "@"
+        type = "aggregate"
+        inputs = ["@-in"]
+        outputs = ["@-out"]
+        options = {by = "user", time = "at", window = "2min", advance = "1min", grace = "0s", idle = "0s"}"""
+    apply(broker, "hops", text)
+    start_ms = int(time.time() * 1000) // MINUTE_MS * MINUTE_MS - 30 * MINUTE_MS
+    punctual, delayed = (json.dumps({"user": "ada", "at": start_ms + ms}) for ms in (70_000, 10_000))
+    for line in punctual, delayed:
+        broker.produce("hops-in", [line])
+        broker.run("actor", "wait", "hops", deadline_s=90)
+    check_contains(status(broker), "dead letters in topic 'hops-failed'")
+    broker.run("actor", "replay", "hops", deadline_s=90)
+    expect(lambda: committed(broker, "hops-failed"), [delayed] * 2, "the letters after a replay")
+    broker.run("actor", "close-windows", "hops", "--yes", deadline_s=90)
+    counts = {one["start"] - start_ms: one["count"] for one in map(json.loads, committed(broker, "hops-out"))}
+    check_equal(counts, {0: 2, MINUTE_MS: 1}, "the counts by the start of their window")
+
+
+@cases.case
+def a_declared_dead_letter_topic_keeps_its_letters_for_at_least_30_days(broker):
+    text = """
+        topic = [{name = "@-in"}, {name = "@-out"}, {name = "@-dead"}, {name = "@-jobs"}]
+        group = [{name = "@-workers", dead_letter_topic = "@-jobs"}]
+        actor = [{name = "@", type = "copy", inputs = ["@-in"], outputs = ["@-out"], dead_letter_topic = "@-dead"}]"""
+
+    def keep_30_days(name):
+        file = apply(broker, name, text)
+        broker.run("plan", "--check", file)
+        described = [broker.run("topic", "describe", f"{name}-{role}").out for role in ("out", "dead", "jobs")]
+        return [str(30 * DAY_MS) in one or "30d" in one for one in described]
+
+    check_equal(keep_30_days("month"), [False, True, True], "the topics that keep 30 days")
+    broker.run("cluster", "config", "alter", "-o", "log.retention.ms=90d")
+    check_equal(keep_30_days("longer"), [False] * 3, "the topics that keep 30 days instead of 90")
+    broker.run("cluster", "config", "alter", "--reset", "log.retention.ms", "--yes")
+
+
+@cases.case
+def status_warns_of_input_that_is_past_half_of_its_retention(broker):
+    apply_script(broker, "slow", "function handle(record) end")
+    broker.run("actor", "pause", "slow", deadline_s=90)
+    broker.create_topic("jobs")
+    broker.run("group", "reset-offsets", "workers", "--queue", "-t", "jobs", "--to", 0)
+    now_ms = int(time.time() * 1000)
+    for topic in "slow-in", "jobs":
+        console_api.produce(broker, topic, ["1"], time_ms=now_ms - 3 * DAY_MS)
+    check("half of its retention" not in status(broker), "a warning after three days of seven")
+    for topic in "slow-in", "jobs":
+        broker.run("topic", "alter", topic, "-o", "retention.ms=5d", "--yes")
+    check_contains(
+        status(broker),
+        "actor slow has unread records in topic 'slow-in' that are older than half of its retention",
+        "share group workers has unfinished jobs in topic 'jobs'",
+    )
+    broker.run("actor", "resume", "slow", deadline_s=90)
+    broker.run("consume", "jobs", "--queue", "-g", "workers", "-e")
+    expect(lambda: "half of its retention" in status(broker), False, "the warnings")
+
+
+@cases.case
+def a_reset_needs_force_to_repeat_asks_whose_failure_is_forgotten(broker):
+    apply_script(
+        broker,
+        "asked",
+        "function handle(record, state) if tostring(record.value) == '1' then troupe.refuse(409, 'no') end end",
+    )
+    for _ in range(101):  # a record that fails no ask ends each range
+        broker.run("actor", "ask", "asked", "ada", "1", code=None)
+        broker.produce("asked-in", ["0"], "--key", "ada")
+    check_contains(broker.refused("actor", "reset", "asked", "--yes"), "no longer known", "--force")
+    broker.run("actor", "reset", "asked", "--to", "end", "--dry-run")
+    broker.run("actor", "reset", "asked", "--yes", "--force", deadline_s=90)
+
+
+if __name__ == "__main__":
+    settings = {
+        "authorizer_enable": "true",
+        "super_users": "User:ANONYMOUS;User:native",
+        "allow_scripts": "true",
+        "admin_listener": "off",
+        "group_initial_rebalance_delay_ms": 0,
+    }
+    with node.Node(process.workdir("kept"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as shared:
+        main(cases, shared)
