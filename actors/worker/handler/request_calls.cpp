@@ -28,8 +28,9 @@ constexpr std::int64_t awaited_chain_ms = 30'000;
 constexpr std::int64_t replies_kept_bytes = 32 * limits::mib;
 
 /// A call waits while the callers have yet to read this much. The replies of those that have gone expire.
+/// This holds for every kind of store, because replies do not make an automatic one move to the disk.
 void require_reply_room(call_state& state) {
-  const auto limit_bytes = std::max(state.settings.definition.store_limit_bytes(), 2 * replies_kept_bytes);
+  const auto limit_bytes = std::max(state.settings.definition.store_max_bytes, 2 * replies_kept_bytes);
   if (std::cmp_greater(state.stores.table(reply_table).size_bytes(), limit_bytes))
     throw retry_later{"the callers have yet to read " + std::to_string(limit_bytes) + " bytes of replies"};
 }
