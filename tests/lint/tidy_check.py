@@ -73,6 +73,7 @@ FIRST_FOLDERS = {
     "compatibility",
     "mode",
     "associations",
+    "webhooks",
     "internal",
     "versions",
     "actors",
