@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/application/committed_state.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/asks/state_read.hpp"
@@ -87,13 +88,14 @@ private:
     return {};
   }
 
-  /// The partitions of NAME-replay that have had a letter count as inputs.
+  /// The partitions of NAME-replay that have had a record count as inputs.
   result<void> list_replays(worker::actor_view& view, worker::listed_ends& listed) {
     const auto topic = metadata::owned_topic(actor_.name, metadata::topic_role::replay);
     auto is_of_topic = [&](const auto& one) { return one.first.topic == topic; };
     if (!has_replay_topic_)
-      has_replay_topic_ =
-          actor_.may_have_letters() && (std::ranges::any_of(*view.commits, is_of_topic) || has_owner(topic));
+      has_replay_topic_ = std::ranges::any_of(*view.commits, is_of_topic)
+                          || !check_no_pending_repeats(actor_.name, *view.commits)
+                          || (!actor_.inputs.empty() && has_owner(topic));
     if (!*has_replay_topic_)
       return {};
     client::partition_set partitions;
