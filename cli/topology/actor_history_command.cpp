@@ -82,7 +82,7 @@ int show_version(const actor_history_arguments& arguments, const streams& to, ad
   for (const auto& [key, value] : version.configs)
     if (metadata::is_masked(key, value))
       to.err << "warning: the history keeps no secrets: replace \"(hidden)\" in " << printable(key)
-             << " before you apply it\n";
+             << ", unless the actor's current value is to stay\n";
   return exit_done;
 }
 

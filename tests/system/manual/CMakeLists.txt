@@ -1,6 +1,6 @@
 troupe_system_tests(manual)
-set_tests_properties(manual/readme manual/samples manual/scripts manual/use_cases PROPERTIES RESOURCE_LOCK default-ports)
-troupe_default_timeouts(manual/disasters)
+set_tests_properties(manual/readme manual/repairing manual/samples manual/scripts manual/use_cases PROPERTIES RESOURCE_LOCK default-ports)
+troupe_default_timeouts(manual/disasters manual/repairing)
 
 # This script leaves the host's network itself, because it installs DuckDB.
 unset(troupe_sandbox)
