@@ -29,8 +29,6 @@ public:
     if (!response_) // the request completes by itself at its timeout
       response_ = pending_.wait(*cluster_, 2 * timeout_).value_or(fail(errc::timed_out, "timed out"));
     const auto leader = "its leader, broker " + std::to_string(leader_);
-    if (!*response_ && response_->error() == errc::timed_out)
-      return fail(errc::timed_out, leader + ", did not respond");
     if (!*response_)
       return fail(response_->error().code, leader + ", cannot be reached: " + response_->error().detail);
     for (const auto& topic : (*response_)->topics)
