@@ -58,17 +58,20 @@ std::size_t least_batch_bytes(const client::new_record& output) {
 }
 
 /// A record that fits only without its cause is worth more than the cause, which is its last header.
-void drop_cause_that_overflows(const topic_limits& limits, client::new_record& output) {
-  if (!limits.batch_bytes || output.headers.empty() || output.headers.back().key != cause_header)
-    return;
-  if (std::cmp_greater(least_batch_bytes(output), *limits.batch_bytes))
-    output.headers.pop_back();
+/// Returns least_batch_bytes() of what remains.
+std::size_t drop_cause_that_overflows(const topic_limits& limits, client::new_record& output) {
+  const auto size_bytes = least_batch_bytes(output);
+  const auto overflows = limits.batch_bytes && std::cmp_greater(size_bytes, *limits.batch_bytes);
+  if (!overflows || output.headers.empty() || output.headers.back().key != cause_header)
+    return size_bytes;
+  output.headers.pop_back();
+  return least_batch_bytes(output);
 }
 
-void check_contents(const topic_limits& limits, std::string_view topic, const client::new_record& output) {
+void check_contents(const topic_limits& limits, std::string_view topic, const client::new_record& output,
+                    std::size_t size_bytes) {
   if (limits.needs_key && !output.key)
     throw refused_output{topic, "it is compacted, so each record needs a key"};
-  const auto size_bytes = least_batch_bytes(output);
   if (limits.batch_bytes && std::cmp_greater(size_bytes, *limits.batch_bytes))
     throw refused_output{topic, "the record is too large: it takes at least " + std::to_string(size_bytes)
                                     + " bytes, and max.message.bytes is " + std::to_string(*limits.batch_bytes)};
@@ -171,8 +174,8 @@ void output_rules::apply(const call_state& call, std::string_view topic, client:
   static const topic_rules unknown;
   const auto found = topics_.find(topic);
   const auto& rules = found != topics_.end() ? found->second : unknown;
-  drop_cause_that_overflows(rules.likely, output);
-  check_contents(rules.known, topic, output);
+  const auto size_bytes = drop_cause_that_overflows(rules.likely, output);
+  check_contents(rules.known, topic, output, size_bytes);
 
   if (const auto inherited = inherited_time(call, output)) {
     const auto time = time_for(call, topic, rules.likely, *inherited);
