@@ -46,6 +46,7 @@ SETUPS = {
         options.path = "empty.log"
         """,
 }
+SETUPS_WITH_LETTERS = ("copy", "windows")
 # Why an actor may work without an ACL, and yet needs it.
 LATER_USES = (
     r"write on topic .*-dead",  # no record fails here
@@ -115,7 +116,10 @@ def reported(broker):
 
 @cases.case
 def each_missing_acl_is_noted(broker, trials):
-    wanted = sorted((trial.name, trial.missing) for trial in trials if trial.missing)
+    def is_only_for_a_repair(trial):
+        return trial.missing.endswith("-replay") and trial.setup not in SETUPS_WITH_LETTERS
+
+    wanted = sorted((one.name, one.missing) for one in trials if one.missing and not is_only_for_a_repair(one))
     check_equal(noted(broker.run("plan", broker.folder / "all.toml").err), wanted, "the notes of plan")
     checked = troupe("config", "check", broker.folder / "all.toml")
     check_equal(noted(checked.err), wanted, "the notes of config check")

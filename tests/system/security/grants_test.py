@@ -41,6 +41,7 @@ def a_grant_follows_the_definition_and_spares_other_acls():
         broker.run("acl", "add", "--user", "app", "--deny", "--operation", "read", "--topic", "secrets")
         granted = ["read on group copier", "read on topic orders", "write on topic copies"]
         granted.append("write on transactional-id prefix copier-")
+        granted = sorted([*granted, "read on topic copier-replay", "delete on topic copier-replay"])
         file = write(broker, copier())
         check_equal(acl_steps(broker, file), [("create", f"allow User:app {one}") for one in granted], "the plan")
         check_contains(broker.run("apply", file).out, "granted to actor copier")
@@ -54,7 +55,7 @@ def a_grant_follows_the_definition_and_spares_other_acls():
         ]
         check_equal(acl_steps(broker, file), changes, "the plan for another output")
         broker.run("apply", file, "--prune", "--yes")
-        check_equal(len(broker.command("acl", "list")), 6, "the ACLs")
+        check_equal(len(broker.command("acl", "list")), 8, "the ACLs")
         broker.run("acl", "add", "--user", "app", "--deny", "--operation", "write", "--topic", "others")
         check_contains(broker.run("plan", file).err, "write on topic others", "a DENY overrides its grant")
 
@@ -66,7 +67,7 @@ def an_actor_keeps_its_acls_until_it_has_changed():
 
     with secured() as broker:
         broker.run("apply", write(broker, copier(), copier("second", "others")))
-        check_equal(steps(copier()), [("delete", "actor")] + [("delete", "acl")] * 3, "a deletion")
+        check_equal(steps(copier()), [("delete", "actor")] + [("delete", "acl")] * 5, "a deletion")
         changed = copier(output="others"), copier("second", "others")
         check_equal(steps(*changed), [("update", "actor"), ("delete", "acl")], "a change")
 
@@ -95,7 +96,9 @@ def a_grant_that_closes_an_open_topic_gets_a_note():
         for is_open in (True, False):
             top = f"authorizer_enable = true\nallow_everyone_if_no_acl_found = {str(is_open).lower()}\n"
             file.write_text(top + TOPICS + copier() + declared)
-            check_equal("on the topics copies:" in troupe("config", "check", file).err, is_open, "the note")
+            check_equal(
+                "on the topics copier-replay, copies:" in troupe("config", "check", file).err, is_open, "the note"
+            )
 
 
 @cases.case
