@@ -17,7 +17,7 @@ namespace {
 
 using group_member = admin_client::group_member;
 
-/// A partition that the group has committed for or that a member reads, or a member that reads none.
+/// A partition of one of the group's topics, or a member that reads none.
 struct group_row {
   std::string topic; // empty: none
   partition_id partition{-1};
@@ -26,6 +26,7 @@ struct group_row {
   std::vector<const group_member*> readers{};
   std::optional<std::int64_t> share_lag{}; // set in a share group, where `committed` is the start offset; -1: unknown
   bool is_gone = false;                    // the partition no longer exists
+  bool is_unused = false;                  // the group has neither an offset nor a reader there
 
   /// Where a consumer would start there is up to its own settings.
   bool is_missing_from_lag() const { return !share_lag && committed == no_offset && end > offset{0}; }
@@ -70,7 +71,7 @@ void add_ends(admin_client& client, rows_by_partition& rows, bool is_share) {
   for (const auto& [topic, ends] : by_topic)
     if (ends && !is_share)
       for (const auto& [partition, end] : *ends)
-        rows.try_emplace({topic, partition}, group_row{topic, partition});
+        rows.try_emplace({topic, partition}, group_row{.topic = topic, .partition = partition, .is_unused = true});
   for (auto& [where, row] : rows) {
     const auto& ends = by_topic.at(row.topic);
     row.is_gone = ends ? !ends->contains(row.partition) : ends.error() == errc::not_found;
@@ -178,13 +179,16 @@ json member_as_json(const group_member& member) {
 
 json group_as_json(const group_picture& seen) {
   auto rows = seen.rows;
-  std::erase_if(rows, [](auto& row) { return row.topic.empty(); });
+  std::erase_if(rows, [](auto& row) { return row.topic.empty() || row.is_unused; });
+  auto unused = seen.rows;
+  std::erase_if(unused, [](auto& row) { return !row.is_unused; });
   json line{{"group", seen.group.name},
             {"state", seen.group.state},
             {"protocol", seen.group.assignor},
             {"coordinator", seen.group.coordinator},
             {"members", json_array(seen.group.members, member_as_json)},
             {"partitions", json_array(rows, row_as_json)},
+            {"other_partitions", json_array(unused, row_as_json)},
             {"type", seen.group.type}};
   if (seen.failures)
     line.update({{"failed", seen.failures->failed},

@@ -104,7 +104,7 @@ result<json> get_actor(api_call& call) {
 
 result<json> get_topology(api_call& call) {
   json out{{"actors", json::array()},        {"groups", json::array()}, {"topics", json::array()},
-           {"hidden_topics", json::array()}, {"errors", json::array()}, {"omitted", 0}};
+           {"denied_topics", json::array()}, {"errors", json::array()}, {"omitted", 0}};
   std::set<std::string> topics;
   auto actors = admin_requests::list_actors(call.admin);
   auto workers = actors.and_then([&](const auto&) { return admin_requests::list_workers(call.admin); })
@@ -139,7 +139,7 @@ result<json> get_topology(api_call& call) {
       topics.insert(topic.at("name").get<std::string>());
   for (const auto& name : topics)
     if (!name.empty() && !call.may_describe(name)) // whether or not it exists
-      out["hidden_topics"].push_back(name);
+      out["denied_topics"].push_back(name);
     else if (const auto* topic = call.image().find_topic(name))
       out["topics"].push_back(topic_summary(*topic, call.stats()));
   return out;

@@ -108,7 +108,7 @@ interface Actor extends WaitingLetters {
   is_queue: boolean; is_stateless: boolean; endpoint: string; windows_show_results: boolean; problems: string[]; warnings: string[]; letter_errors?: string[];
   standbys: { standby_of: number; node: string; state: string; last_error: string }[];
 }
-interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; hidden_topics: string[]; node_names: Fields; errors: string[]; omitted: number }
+interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; denied_topics: string[]; node_names: Fields; errors: string[]; omitted: number }
 interface CopyProgress { lag: number | null; bytes_per_second: number; seconds_left: number | null }
 interface ClusterLink extends CopyProgress {
   name: string; state: string; source: string; source_cluster_id: string; coordinator: number; has_failed: boolean; topic_count: number; group_count: number;

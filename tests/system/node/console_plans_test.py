@@ -119,7 +119,8 @@ def partitions_without_an_offset_are_listed(node, console):
         [(row["offset"], row["end"]) for row in group["offsets"]], [(2, 5), (None, 5), (None, 0)], "the console"
     )
     [described] = node.command("group", "describe", "some")
-    rows = [(row.get("committed_offset"), row["end_offset"]) for row in described["partitions"]]
+    listed = described["partitions"] + described["other_partitions"]
+    rows = [(row.get("committed_offset"), row["end_offset"]) for row in listed]
     check_equal(rows, [(2, 5), (None, 5), (None, 0)], "the command")
     check_contains(node.run("group", "list", "--long").out, "at least 3")
 

@@ -42,7 +42,7 @@ const endpointVertex = ({ name: actor, endpoint, inputs }) => ({
 });
 
 /** The edges that touch a name with `filter` in it. @param {Topology} topology @param {string} filter */
-function flowGraph({ actors, groups, topics, hidden_topics: hidden }, filter) {
+function flowGraph({ actors, groups, topics, denied_topics: hidden }, filter) {
   const byName = new Map(topics.map(topic => [topic.name, topic]));
   const topic = (/** @type {string} */ text) => topicVertex(text, byName.get(text), hidden.includes(text));
   /** @type {Map<string, Vertex>} */
