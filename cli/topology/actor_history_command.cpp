@@ -144,14 +144,15 @@ void add_actor_history_command(CLI::App& actor, invocation& chosen) {
       add_listing_command(actor, chosen, "history",
                           "List the versions of an actor's definition, compare two, or print one for `troupe apply`.\n"
                           "A VERSION is a number, or a time such as @2026-01-31T12:00:00Z or @-15m.",
-                          "  troupe actor history counter\n  troupe actor history counter --diff 1 2\n"
+                          "  troupe actor history counter\n  troupe actor history counter --diff 1,2\n"
                           "  troupe actor history counter --show 1 > counter.toml\n",
                           show_actor_history);
   added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
   auto* diff = added
                    ->add_option("--diff", added.arguments->compared,
-                                "Show what has changed from one version to another, or else to the latest")
+                                "Show what has changed between two versions, as in 1,2, or from one to the latest")
                    ->expected(1, 2)
+                   ->delimiter(',')
                    ->type_name("VERSION");
   added->add_option("--show", added.arguments->shown, "Print this version as an [[actor]] of a topology file")
       ->type_name("VERSION")
