@@ -19,9 +19,10 @@ namespace {
 
 result<json> get_session(api_call& call) {
   const auto& environment = call.request.environment;
+  const auto has_logins = environment.access.enforces_acls() || call.request.http.client.uses_tls
+                          || !call.image().security().users().empty();
   return json{{"principal", call.request.user.name},
-              {"can_log_in", !has_credentials(call.request.http)
-                                 && (environment.access.enforces_acls() || call.request.http.client.uses_tls)},
+              {"can_log_in", has_logins && !has_credentials(call.request.http)},
               {"can_log_out", call.request.http.header("authorization").starts_with("Basic ")},
               {"read_only", or_null(read_only_reason(environment, call.request.http))},
               {"describes_cluster", call.may_describe_cluster()},
