@@ -69,7 +69,7 @@ def a_response_that_an_output_refuses_is_a_readable_letter_and_replays_without_a
         site.produce("in", [json.dumps(record)], "--input-format", "json")
         expect(lambda: values(site, "failed"), ["x" * 2_000], "the dead letter")
         site.run("topic", "alter", "a-out", "-o", "max.message.bytes=100000", "--yes")
-        site.run("actor", "replay", "a", "--yes")
+        site.run("actor", "replay", "a")
         expect(lambda: values(site, "a-out"), ["x" * 2_000], "the output")
         (output,) = rows(site, "a-out")
         check_equal(output["headers"][-1]["key"], "troupe.cause", "the last header")
