@@ -51,7 +51,7 @@ SETUPS_WITH_LETTERS = ("copy", "windows")
 LATER_USES = (
     r"write on topic .*-dead",  # no record fails here
     r"(read|delete) on topic .*-replay",  # likewise
-    r"(create|write) on topic .*-failed",  # no record is late here
+    r"(create|write) on topic .*-failed",  # no record is late or skipped here
     r"write on topic sink-.*-changelog",  # it stores only replies and idempotency keys
     r"describe on topic reader-.*-changelog",  # after a minute, it goes on as if the source's node were down
     r"alter on topic",  # no input grows here
@@ -116,10 +116,11 @@ def reported(broker):
 
 @cases.case
 def each_missing_acl_is_noted(broker, trials):
-    def is_only_for_a_repair(trial):
-        return trial.missing.endswith("-replay") and trial.setup not in SETUPS_WITH_LETTERS
+    def is_only_for_an_operator(trial):
+        """A repair, or a skip."""
+        return trial.missing.endswith(("-replay", "-failed")) and trial.setup not in SETUPS_WITH_LETTERS
 
-    wanted = sorted((one.name, one.missing) for one in trials if one.missing and not is_only_for_a_repair(one))
+    wanted = sorted((one.name, one.missing) for one in trials if one.missing and not is_only_for_an_operator(one))
     check_equal(noted(broker.run("plan", broker.folder / "all.toml").err), wanted, "the notes of plan")
     checked = troupe("config", "check", broker.folder / "all.toml")
     check_equal(noted(checked.err), wanted, "the notes of config check")

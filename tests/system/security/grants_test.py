@@ -41,6 +41,7 @@ def a_grant_follows_the_definition_and_spares_other_acls():
         broker.run("acl", "add", "--user", "app", "--deny", "--operation", "read", "--topic", "secrets")
         granted = ["read on group copier", "read on topic orders", "write on topic copies"]
         granted.append("write on transactional-id prefix copier-")
+        granted += ["create on topic copier-failed", "write on topic copier-failed"]
         granted = sorted([*granted, "read on topic copier-replay", "delete on topic copier-replay"])
         file = write(broker, copier())
         check_equal(acl_steps(broker, file), [("create", f"allow User:app {one}") for one in granted], "the plan")
@@ -55,7 +56,7 @@ def a_grant_follows_the_definition_and_spares_other_acls():
         ]
         check_equal(acl_steps(broker, file), changes, "the plan for another output")
         broker.run("apply", file, "--prune", "--yes")
-        check_equal(len(broker.command("acl", "list")), 8, "the ACLs")
+        check_equal(len(broker.command("acl", "list")), 10, "the ACLs")
         broker.run("acl", "add", "--user", "app", "--deny", "--operation", "write", "--topic", "others")
         check_contains(broker.run("plan", file).err, "write on topic others", "a DENY overrides its grant")
 
@@ -67,7 +68,7 @@ def an_actor_keeps_its_acls_until_it_has_changed():
 
     with secured() as broker:
         broker.run("apply", write(broker, copier(), copier("second", "others")))
-        check_equal(steps(copier()), [("delete", "actor")] + [("delete", "acl")] * 5, "a deletion")
+        check_equal(steps(copier()), [("delete", "actor")] + [("delete", "acl")] * 7, "a deletion")
         changed = copier(output="others"), copier("second", "others")
         check_equal(steps(*changed), [("update", "actor"), ("delete", "acl")], "a change")
 
@@ -97,7 +98,9 @@ def a_grant_that_closes_an_open_topic_gets_a_note():
             top = f"authorizer_enable = true\nallow_everyone_if_no_acl_found = {str(is_open).lower()}\n"
             file.write_text(top + TOPICS + copier() + declared)
             check_equal(
-                "on the topics copier-replay, copies:" in troupe("config", "check", file).err, is_open, "the note"
+                "on the topics copier-failed, copier-replay, copies:" in troupe("config", "check", file).err,
+                is_open,
+                "the note",
             )
 
 

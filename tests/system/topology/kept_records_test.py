@@ -49,7 +49,7 @@ def skip(broker, name):
 @cases.case
 def a_skipped_record_is_kept_for_a_replay(broker):
     script = "function handle(record) BUG troupe.send('@-out', nil, record.value) end"
-    broken = script.replace("BUG", "if tostring(record.value) == '2' then error('a bug') end")
+    broken = script.replace("BUG", "if record.value == '2' then error('a bug') end")
     for name, extra in ("kept", 'principal = "User:app"\ngrant_acls = true'), ("dropped", 'late_records = "drop"'):
         apply_script(broker, name, broken, extra)
         broker.produce(f"{name}-in", ["1", "2", "3"])
@@ -145,11 +145,11 @@ def a_reset_needs_force_to_repeat_asks_whose_failure_is_forgotten(broker):
     apply_script(
         broker,
         "asked",
-        "function handle(record, state) if tostring(record.value) == '1' then troupe.refuse(409, 'no') end end",
+        "function handle(record, state) if record.value == '1' then troupe.refuse(409, 'no') end end",
     )
-    for _ in range(101):  # a record that fails no ask ends each range
-        broker.run("actor", "ask", "asked", "ada", "1", code=None)
-        broker.produce("asked-in", ["0"], "--key", "ada")
+    for _ in range(101):  # an ask that succeeds ends each range
+        broker.refused("actor", "ask", "asked", "ada", "1")
+        broker.run("actor", "ask", "asked", "ada", "0")
     check_contains(broker.refused("actor", "reset", "asked", "--yes"), "no longer known", "--force")
     broker.run("actor", "reset", "asked", "--to", "end", "--dry-run")
     broker.run("actor", "reset", "asked", "--yes", "--force", deadline_s=90)
