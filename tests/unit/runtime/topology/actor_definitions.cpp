@@ -34,6 +34,27 @@ CAF_TEST(a definition is stored and changed and deleted) {
   CAF_CHECK(alter({}, true) == errc::none && image().actors().empty());
 }
 
+CAF_TEST(only a change of the definition is a new version and only once the level allows it) {
+  auto stored = [this] { return parse_actor("a", image().actors().at("a")).value(); };
+  auto by = [](actor_configs configs, const std::string& principal) {
+    configs[std::string{actor_version_principal_key}] = principal;
+    return configs;
+  };
+  CAF_CHECK(alter(by({{"type", "copy"}, {"version", "7"}}, "User:ada")) == errc::none);
+  CAF_CHECK((image().actors().at("a") == actor_configs{{"type", "copy"}}));
+  commit({feature_level_record{std::string{metadata_version_feature},
+                               static_cast<std::int16_t>(metadata_level::actor_history)}});
+  CAF_CHECK(alter(by({{"inputs", "x"}}, "User:ada")) == errc::none);
+  CAF_CHECK(alter(by({{"paused", "true"}}, "User:bob")) == errc::none);
+  CAF_CHECK(alter(by({{"inputs", "x"}}, "User:bob")) == errc::none && last.empty());
+  CAF_CHECK(stored().version == 1 && stored().version_principal == "User:ada");
+  CAF_CHECK(alter(by({{"type", "copy"}, {"version", "7"}}, "User:bob"), true) == errc::none);
+  CAF_CHECK(stored().version == 2 && stored().version_principal == "User:bob");
+  CAF_CHECK(alter(by({}, "User:bob"), true) == errc::none && image().actors().empty());
+  CAF_CHECK(alter({{"type", "copy"}, {"version", "7"}}) == errc::none); // as a restore does
+  CAF_CHECK_EQUAL(stored().version, 7);
+}
+
 CAF_TEST(an invalid definition changes nothing) {
   for (auto& [key, value] : actor_configs{{"type", ""},
                                           {"inputs", "x,x"},
