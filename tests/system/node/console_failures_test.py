@@ -16,7 +16,8 @@ def a_list_is_bounded_and_a_dry_run_changes_nothing(node, console):
         check_equal(console(route, name="accounts", dry_run=True)["count"], 120, route)
     console("actors/skip", **RECORD, dry_run=True)
     check_equal(console("actor", name="gate")["lag"], 1, "the stuck record")
-    check_equal(console("letters", name="gate"), {"topic": "", "letters": [], "has_more": False}, "without a topic")
+    no_letters = {"topic": "gate-failed", "letters": [], "has_more": False}
+    check_equal(console("letters", name="gate"), no_letters, "before its topic exists")
     console.refuses(404, "none", "letters", name="none")
     console.refuses(404, "not an input", "actors/skip", **(RECORD | {"topic": "payments"}))
 
