@@ -115,7 +115,7 @@ CAF_TEST(a batch has one leader epoch and a notice has that of its offset) {
   CAF_CHECK(first.next_offset() == offset{10} && first.last_epoch() == leader_epoch{0});
   box->answers = true;
   start();
-  CAF_CHECK(box->notices.back().next == offset{20} && box->notices.back().last_epoch == leader_epoch{1});
+  CAF_CHECK(box->notices.back().next == offset{20} && box->notices.back().last_epoch == cluster.log("t").epoch);
 }
 
 CAF_TEST(records that were lost before anybody saw them are not handed out) {
