@@ -54,6 +54,10 @@ arrival arrival_of(const call_state& state, const message& input) {
   return found;
 }
 
+bool is_repeated_by_reset(const call_settings& settings, const message& input) {
+  return is_in_replay_topic(settings, input) || input.offset() < committed_mark_of(settings, input).answered;
+}
+
 // --- the repartition topic ---
 
 bool is_repartitioned(const call_settings& settings, const message& input) {

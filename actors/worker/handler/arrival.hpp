@@ -24,6 +24,9 @@ inline bool is_in_replay_topic(const call_settings& settings, const message& inp
   return !settings.replay_topic.empty() && input.topic() == settings.replay_topic;
 }
 
+/// Whether a reset has made the actor read the record again, so that its caller has had a reply.
+bool is_repeated_by_reset(const call_settings& settings, const message& input);
+
 // --- the repartition topic ---
 
 constexpr std::string_view forwarded_timer_header = "troupe.timer";

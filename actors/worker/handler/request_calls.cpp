@@ -4,6 +4,7 @@
 #include "actors/worker/handler/request_calls.hpp"
 
 #include "actors/worker/any_thread/topology_view.hpp"
+#include "actors/worker/handler/arrival.hpp"
 #include "actors/worker/handler/instance_time.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -35,19 +36,19 @@ void require_reply_room(call_state& state) {
     throw retry_later{"the callers have yet to read " + std::to_string(limit_bytes) + " bytes of replies"};
 }
 
-/// `cause` is the record that is being handled, if any. One from before the latest reset has most likely been answered
-/// already, so its reply counts as delivered.
+/// `cause` is the record that is being handled, as its topic has it, or null. If a reset has repeated it, no caller
+/// will read the reply, so that counts as delivered.
 void answer_ask(call_state& state, const message* cause, std::string_view id, stored_reply reply) {
   require_stored(state.stores, store_reply(state.stores, id, reply, state.wall_ms()));
   state.has_new_replies = true;
-  if (cause != nullptr && cause->timestamp() < state.reset_at_ms)
+  if (cause != nullptr && is_repeated_by_reset(state.settings, *cause))
     note_delivered_reply(state, id);
 }
 
 /// admit_request() has checked the room for the reply to the current record, but not for this one.
 void answer_deferred_ask(call_state& state, std::string_view id, stored_reply reply) {
   require_reply_room(state);
-  answer_ask(state, state.record, id, reply);
+  answer_ask(state, state.stored_record, id, reply);
 }
 
 std::int64_t awaited_until_ms(const message& input) {
@@ -278,7 +279,7 @@ void finish_request(call_state& state) {
   if (!state.record || !state.deferred.empty())
     return;
   if (state.progress.is_ask.load(std::memory_order_relaxed))
-    answer_ask(state, state.record, *ask_id(state, *state.record), {state.reply});
+    answer_ask(state, state.stored_record, *ask_id(state, *state.record), {state.reply});
   if (!state.idempotent_key.empty())
     keep_request(state, state.idempotent_key, {.digest = digest_of(*state.record), .reply = state.reply});
 }

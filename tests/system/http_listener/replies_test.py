@@ -3,7 +3,7 @@
 import concurrent.futures
 
 import process
-from report import Cases, check, check_equal, expect, main
+from report import Cases, check, expect, main
 from web_client import Web, WebNode
 
 cases = Cases("http-replies")
@@ -54,9 +54,12 @@ def a_reset_does_not_wait_for_the_callers_of_old_asks():
         for _ in range(100):
             node.web.ok("/actors/forms/k?timeout=60s", "add")
         node.run("actor", "reset", "forms", "--yes")
-        node.web.ok("/actors/forms/k?timeout=60s", "add")
-        check_equal(node.web.ok("/actors/forms/k").json, {"n": 101}, "the state")
-        check(WAITING not in node.log_text(), "the actor has waited")
+
+        def is_rebuilt():
+            check(WAITING not in node.run("actor", "describe", "forms").text, "the actor waits for callers")
+            return node.web.get("/actors/forms/k").body == b'{"n":100}'
+
+        process.wait_until(is_rebuilt, 90, "the state", 0.2)
 
 
 if __name__ == "__main__":
