@@ -1,6 +1,8 @@
 """Logging in and out, and the lists of users, ACLs and configs."""
 
 import console_api
+import process
+import secure_node
 from change_cases import PASSWORD, act, two_users
 from report import Cases, check, check_equal, expect
 
@@ -19,6 +21,11 @@ def log_in(page, password):
     page.tab.answer_logins(None)
 
 
+def await_logged_out(page):
+    """The header says "login refused", or shows the anonymous user if the browser has dropped the password by then."""
+    page.until("document.querySelector('#who').textContent", lambda text: "alice" not in text and "Log in" in text)
+
+
 @cases.case
 def a_user_logs_out_and_in_again(bench):
     with two_users(bench) as users:
@@ -33,13 +40,20 @@ def a_user_logs_out_and_in_again(bench):
         check(page.value("location.hash").startswith("#/topics"), "the page has changed")
 
         users.broker.run("user", "alter", "alice", "--password-file", "-", input="another")
-        page.shows("login refused", "#who")
-        check("alice" not in page.value("document.querySelector('#who').textContent"), "the header shows the user")
+        await_logged_out(page)
         log_in(page, "another")
-        users.broker.run("user", "delete", "alice", "--yes")
-        page.shows("login refused", "#who")
+        users.broker.run("user", "delete", "alice")
+        await_logged_out(page)
+
+
+@cases.case
+def a_user_logs_out_of_a_cluster_without_acls(bench):
+    with secure_node.SecureNode(admin_listener=f"127.0.0.1:{process.free_port()}") as broker:
+        page = bench.open(broker.admin_port)
+        log_in(page, PASSWORD)
         header_click(page, "Log out")
-        page.shows("User:ANONYMOUS", "#who")
+        await_logged_out(page)
+        page.call("Page.navigate", url="about:blank")
 
 
 @cases.case
@@ -93,7 +107,8 @@ def a_config_is_set_for_all_brokers(bench):
     page.fill(filter="min.insync.replicas")
     page.rows("Configuration", lambda rows: len(rows) == 1)
     page.act("Edit", value="1")
-    page.shows("invalid config: min.insync.replicas cannot be set for one broker", "dialog")
+    page.shows("cannot be set for one broker", "dialog")
+    page.shows("invalid config", "dialog")
     page.submit(scope="cluster")
     page.rows("Configuration", lambda rows: rows[0][1:3] == ["1", "cluster"])
     page.until("!document.querySelector('dialog')")

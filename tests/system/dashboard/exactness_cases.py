@@ -71,9 +71,9 @@ class Model:
 
 
 @contextlib.contextmanager
-def modelled(bench, seed):
+def modelled(bench, seed, **settings):
     """(the model, the console of node 1)"""
-    made, port = console_api.three_nodes()
+    made, port = console_api.three_nodes(**settings)
     with made:
         page = bench.open(port)
         try:
@@ -116,7 +116,8 @@ def paused(page):
 
 @cases.case
 def the_tail_shows_every_record_once(bench):
-    with modelled(bench, seed=1) as (model, page):
+    # The hung node stays the leader of its partitions.
+    with modelled(bench, seed=1, broker_session_timeout_ms=60_000) as (model, page):
         model.write(20)
         page.go("topic", name="t", start="live")
         await_tail(page, model.records(), "at its start")
@@ -133,7 +134,7 @@ def the_tail_shows_every_record_once(bench):
         unreadable = model.write(70, nodes=[2])
         with model.hung(2):
             page.click("Pause")
-            page.shows("broker 2, did not respond", ".problem")
+            page.shows("broker 2, cannot be reached", "[aria-label=Records]")
             model.write(60, nodes=[1, 3])
             await_tail(page, [one for one in model.records() if one[2] not in unreadable], "beside a hung node")
         await_tail(page, model.records(), "after a hang")
@@ -231,3 +232,24 @@ def an_export_has_every_record_once(bench):
             page.act("Export", format="jsonl")
             page.shows("Waiting: partition", "dialog")
         check_equal(sorted(exported_records(download())), model.records("3 "), "through a hang")
+
+
+@cases.case
+def an_export_does_not_continue_in_a_new_topic(bench):
+    with modelled(bench, seed=5) as (model, page):
+        model.write(300, batch_max=20)
+        page.go("topic", name="t").shows("Page 1")
+        page.value("""(() => {
+          const real = window.fetch;
+          const released = new Promise(resolve => { window.release = resolve; });
+          window.fetch = async (url, options) => {
+            if (options?.body?.includes('"topic_id"')) await (window.isHeld = released);
+            return real(url, options);
+          };
+        })()""")
+        page.act("Export", format="jsonl")
+        page.until("!!window.isHeld")  # the request for its second page
+        model.create_again()
+        model.write(300, batch_max=20)
+        page.value("window.release()")
+        page.shows("deleted and created again", "dialog")

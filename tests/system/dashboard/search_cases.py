@@ -94,7 +94,9 @@ def bytes_are_saved_as_consume_prints_them(bench):
             page.until(f"!document.querySelectorAll('tbody button')[{offset}].click()")
             page.click("Download")
             check_equal(json.loads(download()), wanted, "the download")
+        page.value("window.closing = new Promise(done => document.querySelector('dialog').onclose = () => done()); 0")
         page.click("Close")
+        page.value("window.closing")  # the event comes later, and would close the next dialog
 
 
 @cases.case
