@@ -71,20 +71,20 @@ CAF_TEST(dead letters survive a failover and are split to fit) {
 
 CAF_TEST(a letter has the error of the last run of its job if that fits) {
   auto has = [&](std::string_view text) { return last_letters.find(text) != std::string::npos; };
-  auto fail_job = [&](std::int64_t at, acknowledge_type type, const std::string& cause) {
+  auto fail_job = [&](std::int64_t at, share::acknowledge_type type, const std::string& cause) {
     ask({"a", {{offset{at}, offset{at}, type, cause}}});
   };
   config.dead_letter_topic = "dead";
   append(3);
   fetch();
-  fail_job(0, acknowledge_type::release, "the first run");
+  fail_job(0, share::acknowledge_type::release, "the first run");
   fetch();
-  fail_job(0, acknowledge_type::reject, "the second run");
+  fail_job(0, share::acknowledge_type::reject, "the second run");
   CAF_CHECK(letters == 1 && has("the second run") && !has("the first run"));
-  fail_job(1, acknowledge_type::reject, "");
+  fail_job(1, share::acknowledge_type::reject, "");
   CAF_CHECK(letters == 2 && !has("__dlq.errors.cause"));
   letter_max_bytes = last_letters.size();
-  fail_job(2, acknowledge_type::reject, "too long");
+  fail_job(2, share::acknowledge_type::reject, "too long");
   CAF_CHECK(letters == 3 && !has("__dlq.errors.cause"));
 }
 
