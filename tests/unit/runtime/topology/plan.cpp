@@ -209,7 +209,7 @@ CAF_TEST(an actor that no node can host is a difference) {
 CAF_TEST(a new actor that would split the state of a key is refused and a stored one keeps running) {
   desired.topics["u"] = {2};
   auto& actor = desired.actors["a"] = {"a", "copy", {"t", "u"}};
-  for (const handler_traits right :
+  for (const handler_traits& right :
        {handler_traits{.is_stateless = true}, {.repartitions = true}, {.is_entity = true}, {.writes_files = true}}) {
     desired.traits["a"] = right;
     CAF_CHECK_EQUAL(summary(), "+u[partitions: 2]+a[inputs: t,u][type: copy]");
