@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor/replay_topic.hpp"
 #include "actors/operations/actor_traits.hpp"
@@ -13,6 +14,7 @@
 #include "runtime/schema_client/record_filter.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 #include "runtime/worker/rescale/rescalable.hpp"
@@ -173,14 +175,23 @@ result<void> check_state_is_by_key(const selected_state& state, const reset_sele
 }
 
 /// Either would make a key's inputs come in another order, or twice.
-result<void> check_nothing_is_moving(admin_client& admin, const metadata::actor_definition& actor,
+result<void> check_nothing_is_moving(admin_client& admin, const selective_reset& plan,
                                      const client::offset_map& commits) {
+  const auto& actor = plan.actor;
   if (auto settled = application_support::check_no_pending_repeats(actor.name, commits); !settled)
     return settled;
   auto is_busy = std::ranges::any_of(
       commits, [](const auto& one) { return !worker::parse_input_mark(one.second.metadata).cuts.empty(); });
   if (auto read = visit_unhandled_records(admin, replay_topic_of(actor), commits, false,
                                           [&is_busy](const auto&) { is_busy = true; });
+      !read)
+    return read;
+  auto note_letter = [&is_busy](const client::received_record& record) { // that of a forwarded record returns there
+    is_busy |= std::ranges::count(record.headers(), worker::replay_header, &message_header::key) > 0;
+  };
+  if (auto read = plan.forwards ? visit_unhandled_records(admin, metadata::repartition_topic(actor.name), commits, true,
+                                                          note_letter)
+                                : result<void>{};
       !read)
     return read;
   if (!is_busy)
@@ -190,7 +201,56 @@ result<void> check_nothing_is_moving(admin_client& admin, const metadata::actor_
                   + actor.name + "` returns");
 }
 
+/// A later replay would add such a letter to a state that has already had its input.
+result<void> check_no_waiting_letters(admin_client& admin, const selective_reset& plan) {
+  const auto& actor = plan.actor;
+  // The ACLs also hide a missing topic, and most actors never get a NAME-failed.
+  if (!actor.may_have_letters() || (actor.uses_failed_topic() && is_hidden_topic(admin, metadata::letter_topic(actor))))
+    return {};
+  key_set keys;
+  auto note = [&](partition_id, const client::received_record& letter, bool can_be_sent) {
+    if (can_be_sent && letter.key && plan.selection.keys.contains(*letter.key))
+      keys.emplace(*letter.key);
+  };
+  const auto read = replay_dead_letters(admin, actor.name, replay_options{.only_checks = true, .on_letter = note});
+  if (!read)
+    return fail(read.error().code, "it is unknown whether the keys have dead letters: " + read.error().detail);
+  if (keys.empty())
+    return {};
+  return fail(errc::busy,
+              "the dead letters of " + list_of_keys(keys)
+                  + " would count twice if they were replayed after the reset: first run `troupe actor replay "
+                  + actor.name + " --key KEY --skip`, or replay them");
+}
+
 // --- inputs that are gone ---
+
+/// The topics that are no longer inputs, and whose records have gone into the current state.
+key_set former_inputs(const metadata::actor_definition& actor, const application_support::committed_state& state) {
+  key_set topics;
+  for (const auto& [partition, position] : state.commits) {
+    const auto& topic = partition.topic;
+    const auto mark = worker::parse_input_mark(position.metadata).changelog;
+    const auto is_own = topic == replay_topic_of(actor) || topic == metadata::repartition_topic(actor.name)
+                        || topic == metadata::letter_topic(actor) || topic == metadata::changelog_topic(actor.name);
+    if (mark && state.changelog && mark->topic == state.changelog->id && position.next > offset{0} && !is_own
+        && std::ranges::count(actor.inputs, topic) == 0)
+      topics.insert(topic);
+  }
+  return topics;
+}
+
+/// The keys that have entries, although none of their inputs is left.
+key_set keys_without_inputs(const application_support::committed_state& state, const handled_inputs& inputs) {
+  const auto rebuilt = keys_of_inputs(inputs);
+  key_set keys;
+  for (const auto& rows : state.rows)
+    for (const auto& [row, value] : rows)
+      if (const auto owner = worker::owner_of_row(row);
+          !owner.table.starts_with(worker::reserved_table_prefix) && !rebuilt.contains(*owner.key))
+        keys.emplace(*owner.key);
+  return keys;
+}
 
 result<bool> is_compacted_input(admin_client& admin, const std::string& topic) {
   return admin.describe_configs({.name = topic}).map([](const auto& configs) {
@@ -223,20 +283,28 @@ key_set keys_in_truncated(const handled_inputs& inputs, const std::string& topic
   return affected;
 }
 
-result<void> check_for_gaps(admin_client& admin, selective_reset& plan, const key_set& keys, bool has_strays) {
+result<void> check_for_gaps(admin_client& admin, selective_reset& plan,
+                            const application_support::committed_state& state, const key_set& keys, bool has_strays) {
+  std::vector<std::string> problems;
+  auto note_gap = [&problems](const key_set& affected, const std::string& reason) {
+    if (!affected.empty())
+      problems.push_back("earlier inputs of " + list_of_keys(affected) + " may be gone, because " + reason);
+  };
   for (const auto& topic : plan.actor.inputs) {
     auto is_compacted = is_compacted_input(admin, topic);
     if (!is_compacted)
       return fail(std::move(is_compacted));
-    const auto affected = *is_compacted ? keys : keys_in_truncated(*plan.inputs, topic, keys, has_strays);
-    if (affected.empty())
-      continue;
-    const auto problem = "earlier inputs of " + list_of_keys(affected) + " may be gone, because topic '" + topic
-                         + (*is_compacted ? "' is compacted" : "' has lost its oldest records");
-    if (!plan.selection.allows_gaps)
-      return fail(errc::invalid_argument, problem + "; --allow-gaps rebuilds the state from the inputs that are left");
-    plan.warnings.push_back(problem);
+    note_gap(*is_compacted ? keys : keys_in_truncated(*plan.inputs, topic, keys, has_strays),
+             "topic '" + topic + (*is_compacted ? "' is compacted" : "' has lost its oldest records"));
   }
+  for (const auto& topic : former_inputs(plan.actor, state))
+    note_gap(keys, "topic '" + topic + "' is no longer an input");
+  if (problems.empty())
+    note_gap(keys_without_inputs(state, *plan.inputs), "there is state, but no input is left");
+  if (!problems.empty() && !plan.selection.allows_gaps)
+    return fail(errc::invalid_argument,
+                problems.front() + "; --allow-gaps rebuilds the state from the inputs that are left");
+  std::ranges::move(problems, std::back_inserter(plan.warnings));
   return {};
 }
 
@@ -280,7 +348,8 @@ result<void> plan_keys(admin_client& admin, selective_reset& plan, const selecte
   plan.forwards = repartition->is_actors() && plan.actor.placement != metadata::actor_placement::singleton;
   auto followed =
       check_state_is_by_key(state, plan.selection)
-          .and_then([&] { return check_nothing_is_moving(admin, plan.actor, commits); })
+          .and_then([&] { return check_nothing_is_moving(admin, plan, commits); })
+          .and_then([&] { return check_no_waiting_letters(admin, plan); })
           .and_then([&] { return plan.inputs->follow(admin, commits); })
           .and_then([&] { return plan.forwards ? plan.inputs->drop_waiting(admin, commits) : result<void>{}; });
   if (!followed)
@@ -293,7 +362,7 @@ result<void> plan_keys(admin_client& admin, selective_reset& plan, const selecte
   const auto has_strays = std::ranges::any_of(commits, [&](const auto& one) {
     return one.first.topic == metadata::repartition_topic(plan.actor.name) && one.second.next > offset{0};
   });
-  return check_for_gaps(admin, plan, keys, has_strays);
+  return check_for_gaps(admin, plan, state.committed, keys, has_strays);
 }
 
 /// Makes the selection a set of keys.
@@ -323,6 +392,9 @@ result<void> plan_with_state(admin_client& admin, selective_reset& plan, const h
     return fail(
         errc::invalid_argument,
         "it computes the keys of its state from its records, so only a reset of the whole actor can rebuild them");
+  if (std::ranges::count(plan.receivers, plan.actor.name, &repeat_receiver::name) > 0)
+    return fail(errc::invalid_argument,
+                "its outputs can come back to it, so what the repeated inputs send would count twice in its state");
   if (auto selected = select_whole_keys(admin, plan); !selected)
     return selected;
   auto inputs = inputs_selected_by(admin, plan.actor, plan.selection, false);
@@ -443,14 +515,17 @@ result<selective_reset> plan_selective_reset(admin_client& admin, const std::str
       return has_state ? plan_with_state(admin, plan, traits) : plan_without_state(admin, plan, traits);
     });
   };
-  auto receivers =
-      check_resettable(admin, plan.actor).and_then(plan_for).and_then([&] { return receivers_of(admin, name); });
-  if (!receivers)
-    return tl::unexpected{selective_reset_error(name, receivers.error())};
+  const auto planned = receivers_of(admin, name)
+                           .and_then([&](const std::vector<repeat_receiver>& receivers) {
+                             plan.receivers = receivers;
+                             return check_resettable(admin, plan.actor);
+                           })
+                           .and_then(plan_for);
+  if (!planned)
+    return tl::unexpected{selective_reset_error(name, planned.error())};
   if (plan.keys == 0 && plan.inputs->size() == 0)
     return tl::unexpected{
         selective_reset_error(name, {errc::not_found, "it has handled no such input that is still retained"})};
-  plan.receivers = std::move(*receivers);
   return plan;
 }
 

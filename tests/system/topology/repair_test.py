@@ -261,6 +261,56 @@ def a_key_whose_inputs_may_be_gone_is_refused(broker):
 
 
 @cases.case
+def state_from_a_former_input_is_a_gap(broker):
+    spoil(broker, "moved")
+    file = broker.folder / "moved.toml"
+    file.write_text(file.read_text().replace("moved-in", "moved-new"))
+    broker.run("apply", file, "--yes", deadline_s=90)
+    broker.produce("moved-new", ['ada:{"n":3}'], "-k", ":")
+    wait(broker, "moved")
+    reset = ["actor", "reset", "moved", "--key", "ada", "--yes"]
+    check_contains(broker.refused(*reset), "'moved-in' is no longer an input", "--allow-gaps")
+    broker.run("topic", "delete", "moved-in", "--yes")
+    check_contains(broker.refused("actor", "reset", "moved", "--key", "bob", "--yes"), "'bob' may be gone", "no input")
+    check_equal(seen(broker, "moved"), repaired() | {"ada": "+1!2+3"}, "the state")
+
+
+@cases.case
+def a_dead_letter_does_not_count_twice(broker):
+    letters = 'dead_letter_topic = "lettered-dead"'
+    broker.run("topic", "create", "lettered-dead")
+    deploy(broker, "lettered", "+", LISTING.replace("record.value.wake", 'error("wrong")'), letters)
+    write(broker, "lettered", [1], "--partition", 1)  # most keys are forwarded from there
+    wait(broker, "lettered")
+    deploy(broker, "lettered", "+", extra=letters)
+    broker.run("actor", "pause", "lettered")
+    for key in KEYS:
+        reset = ["actor", "reset", "lettered", "--key", key, "--yes"]
+        check_contains(broker.refused(*reset), f"the dead letters of '{key}'", "--skip")
+    broker.run("actor", "replay", "lettered", "--key", "ada", "--skip")
+    for key in KEYS[1:]:
+        broker.run("actor", "replay", "lettered", "--key", key)
+        check_contains(broker.refused("actor", "reset", "lettered", "--key", key, "--yes"), "or a replay")
+        broker.run("actor", "resume", "lettered")
+        wait(broker, "lettered")
+        broker.run("actor", "pause", "lettered")
+    broker.run("actor", "reset", "lettered", "--from", "beginning", "--whole-keys", "--yes")
+    broker.run("actor", "resume", "lettered")
+    broker.run("actor", "replay", "lettered")
+    wait(broker, "lettered")
+    check_equal(seen(broker, "lettered"), dict.fromkeys(KEYS, "+1"), "the state")
+
+
+@cases.case
+def state_in_a_cycle_is_refused(broker):
+    back = '[[actor]]\nname = "back"\ntype = "copy"\ninputs = ["looped-replies"]\noutputs = ["looped-in"]\n'
+    deploy(broker, "looped", "+", extra=back + 'principal = "User:back"\ngrant_acls = true')
+    write(broker, "looped", [1])
+    wait(broker, "looped")
+    check_contains(broker.refused("actor", "reset", "looped", "--key", "ada", "--yes"), "can come back to it")
+
+
+@cases.case
 def a_selection_that_cannot_be_right_is_refused(broker):
     spoil(broker, "strict")
     reset = ["actor", "reset", "strict", "--yes"]
