@@ -20,6 +20,8 @@ namespace {
 constexpr client::request_options history_request{.timeout_ms = 10'000};
 constexpr std::int64_t history_backoff_ms = 50;
 constexpr std::int64_t history_backoff_max_ms = 5'000;
+/// Definitions come in series, as when a file is applied, which then share one connection.
+constexpr std::chrono::seconds history_connection_linger{5};
 /// With one more definition, a batch stays well below the topic's max.message.bytes.
 constexpr std::size_t history_batch_bytes = 256 * limits::kib;
 /// The active segment is never compacted, and `troupe actor history` has to read it.
@@ -67,12 +69,12 @@ void history_recorder::send_next() {
   if (is_waiting_)
     return;
   const auto* history = image_->find_topic(metadata::actor_history_topic_name);
-  if (history != nullptr && std::ranges::count(history->partitions.front().replicas, settings_.node) == 0)
+  if (history != nullptr && std::ranges::count(history->partitions.front().replicas, settings_.node) == 0) {
     unwritten_.clear();
-  if (unwritten_.empty()) {
     cluster_ = nullptr;
-    return;
   }
+  if (unwritten_.empty())
+    return;
   if (history != nullptr && history->partitions.front().leader == metadata::no_leader)
     return; // an election changes the metadata
   if (!cluster_)
@@ -118,6 +120,7 @@ void history_recorder::write(const metadata::topic& history) {
     unwritten_.erase(unwritten_.begin(), unwritten_.begin() + count);
     failures_ = 0;
     is_waiting_ = false;
+    disconnect_later();
     send_next();
   };
   wire::produce_request request{.transactional_id = {},
@@ -126,6 +129,14 @@ void history_recorder::write(const metadata::topic& history) {
                                 .topic_data = {{history.name, history.id, {{0, batch.build()}}}}};
   request_in<wire::produce_response>(self_, *cluster_, client::destination::broker(history.partitions.front().leader),
                                      std::move(request), history_request, on_response);
+}
+
+void history_recorder::disconnect_later() {
+  ++writes_;
+  supervision::run_after(self_, history_connection_linger, [this, writes = writes_] {
+    if (writes == writes_ && unwritten_.empty())
+      cluster_ = nullptr;
+  });
 }
 
 void history_recorder::retry_later() {

@@ -37,14 +37,16 @@ private:
   void create_topic();
   void write(const metadata::topic& history);
   void retry_later();
+  void disconnect_later();
 
   caf::event_based_actor* self_;
   settings settings_;
   metadata::image_ptr image_;
-  std::shared_ptr<const cluster_access> cluster_; ///< only while there is something to write
+  std::shared_ptr<const cluster_access> cluster_; ///< only while it writes, and shortly after
   std::optional<topic_id> topic_;                 ///< as last seen
   std::map<std::string, std::string> noted_;      ///< the key of each actor's latest version
   std::deque<version> unwritten_;
+  std::int64_t writes_ = 0;
   bool is_waiting_ = false;   ///< for a response or a timer
   std::int64_t failures_ = 0; ///< in a row
 };
