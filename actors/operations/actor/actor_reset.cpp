@@ -146,6 +146,22 @@ void note_forgotten_asks(admin_client& admin, actor_reset& plan) {
   }
 }
 
+/// Without a definition and a changelog, only its commits tell a cluster::run() from another application's group.
+result<void> check_commits_are_an_actors(admin_client& admin, const std::string& name) {
+  auto commits = fetch_group_commits(admin, name, false);
+  if (!commits)
+    return fail(std::move(commits));
+  if (std::ranges::any_of(*commits, [](const auto& one) {
+        const auto& words = one.second.metadata;
+        const auto mark = worker::parse_input_mark(words);
+        return mark.changelog || (!words.empty() && to_metadata(mark) == words);
+      }))
+    return {};
+  return fail(errc::not_found, "there is no actor '" + name
+                                   + "', only a consumer group of that name: `troupe group reset-offsets " + name
+                                   + "` moves its offsets");
+}
+
 } // namespace
 
 result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& name,
@@ -157,10 +173,6 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   if (actor.is_queue() && !where)
     return fail(errc::invalid_argument, "actor '" + name + "' is a queue and has no state: leave out --keep-offsets");
   actor_reset plan{name, actor.is_queue()};
-  if (!target->is_placed) // a job has no definition, so any consumer group looks like one
-    plan.warnings.push_back("the cluster has no actor '" + name
-                            + "', so this resets the consumer group of that name. Unless that is a job of "
-                              "cluster.run(), it belongs to another application");
   if (where && where->where != admin_requests::start_point::kind::end && actor.may_have_letters())
     plan.dead_letter_topic = metadata::letter_topic(actor);
   if (const auto hidden = admin.describe_topic(metadata::repartition_topic(name)); where && hidden)
@@ -186,6 +198,9 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   for (const auto role : metadata::topic_roles)
     if (auto planned = plan_topic_reset(admin, actor, role, partitions, plan); !planned)
       return fail(std::move(planned));
+  if (auto known = target->is_placed || plan.changelog ? result<void>{} : check_commits_are_an_actors(admin, name);
+      !known)
+    return fail(std::move(known));
   if (plan.changelog)
     std::ranges::move(reset_warnings(admin, actor), std::back_inserter(plan.warnings));
   if (where)

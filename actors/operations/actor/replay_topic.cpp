@@ -77,15 +77,26 @@ result<std::int32_t> replay_partitions(admin_client& admin, const metadata::acto
   return replay_topic_settings(admin, actor).map([](const auto& settings) { return settings.partitions; });
 }
 
+result<void> check_replay_topic_is_free(admin_client& admin, const metadata::actor_definition& actor) {
+  constexpr auto role = metadata::topic_role::replay;
+  if (const auto name = metadata::owned_topic(actor.name, role); metadata::names_topic(actor, name))
+    return fail(errc::invalid_argument,
+                "its definition names topic '" + name
+                    + "', which a replay needs for itself: use another topic, or rename the actor");
+  auto standing = standing_of(admin, actor, role);
+  if (!standing)
+    return fail(std::move(standing));
+  if (standing->is == topic_standing::kind::foreign)
+    return tl::unexpected<error>(foreign_topic_error(*standing, actor.name, role));
+  return {};
+}
+
 result<void> open_replay_topic(admin_client& admin, const metadata::actor_definition& actor) {
   auto settings = replay_topic_settings(admin, actor);
   if (!settings)
     return fail(std::move(settings));
-  if (metadata::names_topic(actor, settings->name))
-    return fail(errc::invalid_argument,
-                "its definition names topic '" + settings->name
-                    + "', which a replay needs for itself: use another topic, or rename the actor");
-  return ensure_owned_topic(admin, actor.name, metadata::topic_role::replay, *settings)
+  return check_replay_topic_is_free(admin, actor)
+      .and_then([&] { return ensure_owned_topic(admin, actor.name, metadata::topic_role::replay, *settings); })
       .and_then([&] { return fit_replay_partitions(admin, *settings); })
       .and_then([&] { return await_replay_reader(admin, actor, settings->name); });
 }

@@ -510,10 +510,12 @@ result<selective_reset> plan_selective_reset(admin_client& admin, const std::str
     return fail(std::move(actor));
   selective_reset plan{std::move(*actor), std::move(selection)};
   auto plan_for = [&](const handler_traits& traits) {
-    return has_state_by_key(admin, name, traits).and_then([&](bool has_state) {
-      plan.has_state = has_state;
-      return has_state ? plan_with_state(admin, plan, traits) : plan_without_state(admin, plan, traits);
-    });
+    return check_replay_topic_is_free(admin, plan.actor)
+        .and_then([&] { return has_state_by_key(admin, name, traits); })
+        .and_then([&](bool has_state) {
+          plan.has_state = has_state;
+          return has_state ? plan_with_state(admin, plan, traits) : plan_without_state(admin, plan, traits);
+        });
   };
   const auto planned = receivers_of(admin, name)
                            .and_then([&](const std::vector<repeat_receiver>& receivers) {

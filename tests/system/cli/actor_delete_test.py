@@ -175,12 +175,17 @@ def a_reset_keeps_the_partitions_of_a_users_empty_topic():
 
 
 @cases.case
-def a_reset_says_when_its_name_is_only_a_consumer_group():
+def a_reset_leaves_a_consumer_group_that_is_no_actor_alone():
     with started() as broker:
         apply_and_order(broker)
         broker.run("consume", "orders", "--group", "billing", "--from", "beginning", "--until-end")
-        check_contains(broker.refused("actor", "reset", "billing"), "has no actor 'billing'", "nothing was changed")
-        check_equal("has no actor" in broker.run("actor", "reset", "totals", "--dry-run").err, False, "the warning")
+        for flag in ("--yes", "--dry-run"):
+            check_contains(broker.refused("actor", "reset", "billing", flag), "no actor 'billing'", "reset-offsets")
+        check_contains(broker.refused("actor", "rescale", "billing", "--dry-run"), "only a consumer group")
+        check_equal(broker.run("consume", "orders", "--group", "billing", "--until-end").out, "", "what it reads again")
+        # Like a stopped cluster.run(), a deleted actor has state and no definition.
+        broker.run("actor", "delete", "totals", "--yes")
+        check_contains(broker.run("actor", "reset", "totals", "--yes").out, "deleted the state in totals-changelog")
 
 
 @cases.case

@@ -388,6 +388,20 @@ def a_killed_command_and_a_killed_node_lose_nothing(broker):
     check_equal(seen(broker, "hardy"), dict.fromkeys(KEYS, right), "the state")
 
 
+@cases.case
+def a_selection_names_a_users_topic_that_has_the_name_of_the_replay_topic(broker):
+    for name, script in (("near", LISTING), ("next", STATELESS)):
+        deploy(broker, name, "a", script)
+        write(broker, name, [1])
+        wait(broker, name)
+        broker.create_topic(f"{name}-replay", 1)
+        broker.produce(f"{name}-replay", ["mine"])
+        for flag in ("--dry-run", "--yes"):
+            refusal = broker.refused("actor", "reset", name, "--key", "ada", flag)
+            check_contains(refusal, f"topic '{name}-replay'", "does not belong")
+        check_equal(len(outputs(broker, f"{name}-replay")), 1, "the user's records")
+
+
 SETTINGS = console_api.SMALL_INTERNAL_TOPICS | {
     "authorizer_enable": "true",
     "super_users": "User:ANONYMOUS",
