@@ -92,6 +92,46 @@ def a_delivery_that_has_waited_in_the_input_is_genuine(node):
 
 
 @cases.case
+def the_keys_of_the_guide_tell_events_from_repeats(node):
+    def deliver(sender, body, event):
+        now_s = int(time.time())
+        headers = headers_by_sender(body, now_s)[sender] | {"X-Shopify-Topic": event}
+        if sender == "standard":
+            signature = base64.b64encode(sign(KEY, f"{event}.{now_s}.{body}"))
+            headers |= {"webhook-id": event, "webhook-signature": b"v1," + signature}
+        node.web.ok(f"/webhooks/keyed/{sender}?headers={','.join(headers)}", body, headers)
+        return node.values("keys")[-1]
+
+    rows = re.findall(
+        r'^\| `"(\w+)"`.*? \| `((?:troupe|record)\..*?)` \|', manual.section("docs/webhooks.md", "Other senders"), re.M
+    )
+    choices = "\n".join(f'if record.key == "{sender}" then key = {key} end' for sender, key in rows)
+    apply(
+        node,
+        f"""topic = [{{name = "unkeyed"}}, {{name = "keys", partitions = 1}}]
+[[actor]]
+name = "keyed"
+type = "lua"
+inputs = ["unkeyed"]
+outputs = ["keys"]
+options.raw = true
+options.script = '''
+function handle(record, state)
+  local key
+  {choices}
+  troupe.send("keys", nil, key)
+end
+'''
+""",
+    )
+    for sender in ("standard", "shopify"):
+        first, second, repeat = (deliver(sender, "{}", event) for event in ("one", "two", "one"))
+        check_equal((first == second, first == repeat), (False, True), f"equal keys from {sender}")
+    keys = [deliver("stripe", json.dumps({"id": "evt_1", "pending_webhooks": n}), "") for n in (2, 1)]
+    check_equal(keys, ["evt_1"] * 2, "the keys from Stripe")
+
+
+@cases.case
 def the_guide_takes_the_largest_delivery_of_github(node):
     text = re.search(r"```toml\n(.*?)```", manual.section("docs/webhooks.md", "A signed webhook"), re.S)[1]
     check_contains(text, 'memory_bytes = "2GiB"')
