@@ -1,7 +1,9 @@
 #include "cli/common/confirmation.hpp"
 
+#include "actors/admin_client/actor_admin.hpp"
 #include "runtime/base/text.hpp"
 
+#include <algorithm>
 #include <array>
 #include <fstream>
 #include <iostream>
@@ -30,6 +32,17 @@ std::string typed_response(const streams& to, const std::string& prompt) {
   return typed;
 }
 
+result<std::string> stamp_of_actor(admin_client& admin, const std::string& name) {
+  return admin_requests::find_incarnation(admin, name).and_then([&](std::int64_t incarnation) {
+    return admin_requests::find_version_stamp(admin, name).map([&](const auto& version) {
+      auto stamp = std::to_string(incarnation);
+      for (const auto& [key, value] : version)
+        stamp += ' ' + value;
+      return stamp;
+    });
+  });
+}
+
 } // namespace
 
 bool ask_for_yes(const streams& to, const std::string& prompt) { return typed_response(to, prompt) == "yes"; }
@@ -53,6 +66,44 @@ bool confirm_plan(const streams& to, admin_client* cluster, plan_lines shown,
     shown = std::move(current);
   }
   return true;
+}
+
+plan_subjects::plan_subjects(admin_client& admin, const std::vector<std::string>& topics,
+                             const std::vector<std::string>& actors)
+    : admin_(&admin) {
+  if (::isatty(STDIN_FILENO) != 1)
+    return;
+  if (!topics.empty())
+    for (const auto& topic : admin.list_topics().value_or(std::vector<admin_client::topic_info>{}))
+      if (std::ranges::count(topics, topic.name) > 0)
+        topic_ids_[topic.name] = topic.id.to_string();
+  for (const auto& name : actors)
+    if (auto stamp = stamp_of_actor(admin, name))
+      actor_stamps_[name] = std::move(*stamp);
+}
+
+result<void> plan_subjects::check_unchanged() const {
+  auto refuse = [](const std::string& cause) -> result<void> {
+    return fail(errc::invalid_request,
+                "this change was not made, because " + cause + " while the question was open; run the command again");
+  };
+  for (const auto& [name, stamp] : actor_stamps_) {
+    auto current = stamp_of_actor(*admin_, name);
+    if (!current)
+      return fail(std::move(current));
+    if (*current != stamp)
+      return refuse("actor '" + name + "' was changed or replaced");
+  }
+  if (topic_ids_.empty())
+    return {};
+  auto topics = admin_->list_topics();
+  if (!topics)
+    return fail(std::move(topics));
+  for (const auto& topic : *topics)
+    if (const auto known = topic_ids_.find(topic.name);
+        known != topic_ids_.end() && known->second != topic.id.to_string())
+      return refuse("topic '" + topic.name + "' was deleted and created again");
+  return {};
 }
 
 std::string cluster_label(admin_client& admin) {

@@ -21,6 +21,22 @@ using plan_lines = std::vector<std::string>;
 bool confirm_plan(const streams& to, admin_client* cluster, plan_lines shown,
                   const std::function<plan_lines()>& describe, const std::string& prompt);
 
+/// A plan names its topics and actors, but a yes is only for those that had the names when the question was asked.
+/// Construct it before the plan is made, and check it after the answer. Without a terminal it makes no request.
+class plan_subjects {
+public:
+  plan_subjects(admin_client& admin, const std::vector<std::string>& topics,
+                const std::vector<std::string>& actors = {});
+
+  /// Fails if a topic was created again, or an actor was created again or has a new version.
+  result<void> check_unchanged() const;
+
+private:
+  admin_client* admin_;
+  std::map<std::string, std::string> topic_ids_;
+  std::map<std::string, std::string> actor_stamps_;
+};
+
 /// "cluster ID at HOST:PORT"
 std::string cluster_label(admin_client& admin);
 

@@ -2,6 +2,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/offset_file.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/new_names.hpp"
 #include "cli/common/offsets.hpp"
@@ -57,6 +58,16 @@ bool is_beyond_end(const operations::offset_reset& request, const operations::of
   return where->where == admin_requests::start_point::kind::at_offset && std::ranges::all_of(plan.after, ends_before);
 }
 
+/// The new offsets stay as they were planned, but what they skip depends on what the group has committed by now.
+void refresh_committed(operations::offset_reset_plan& plan, admin_client& client) {
+  auto current = operations::offsets_of_group(client, {plan.group, {}, {}, plan.is_share ? "share" : "classic"});
+  if (!current)
+    return;
+  for (auto& [topic, offsets] : plan.before)
+    for (auto& [partition, at] : offsets)
+      at = (*current)[topic].try_emplace(partition, no_offset).first->second;
+}
+
 int reset_group(const group_arguments& arguments, const operations::offset_reset& request, const streams& to,
                 admin_client& client) {
   auto plan = operations::plan_offset_reset(client, request);
@@ -67,7 +78,13 @@ int reset_group(const group_arguments& arguments, const operations::offset_reset
                      std::string{"setting its offsets creates it as a "}
                          + (plan->is_share ? "share group" : "consumer group (--queue creates a share group)"));
   const auto is_beyond = is_beyond_end(request, *plan, admin_requests::wall_ms_of(client));
+  std::vector<std::string> topics;
+  std::ranges::transform(plan->after, std::back_inserter(topics), [](const auto& one) { return one.first; });
+  const plan_subjects subjects{client, topics};
+  auto is_first = true;
   auto discards = [&] {
+    if (!std::exchange(is_first, false))
+      refresh_committed(*plan, client);
     auto all = plan->discards();
     if (is_beyond)
       all.push_back("'" + arguments.where
@@ -76,9 +93,11 @@ int reset_group(const group_arguments& arguments, const operations::offset_reset
     return all;
   };
   const auto prompt = arguments.prompt();
-  if (!(is_beyond ? prompt.allows_risk(to, "skips all records", discards(), client)
+  if (!(is_beyond ? prompt.allows_risk(to, "skips all records", discards(), client, discards)
                   : prompt.allows(to, discards, &client)))
     return exit_failed;
+  if (auto same = subjects.check_unchanged(); !same)
+    return report(to, same.error());
   if (auto done = plan->apply(client, arguments.only_shows); !done)
     return report(to, done.error());
   show(arguments, to, *plan, prompt.preview(client, discards));

@@ -4,6 +4,7 @@
 #include "cli/common/json.hpp"
 #include "cli/schema/schema_actions.hpp"
 #include "cli/topic/discard_prompt.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>
@@ -109,13 +110,16 @@ int check_schema(const schema_arguments& arguments, const streams& to, const reg
 
 int delete_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
-  auto discards = [&] {
-    const operations::schema_deletion trial{.chosen = arguments.chosen, .is_permanent = true, .is_dry_run = true};
-    return arguments.is_permanent && operations::delete_schemas(trial, registry)
-               ? operations::discard_list{"Records that use these schemas of " + subject
-                                          + " may become unreadable. This changes the registry "
-                                          + registry.server_name() + '.'}
-               : operations::discard_list{};
+  auto discards = [&]() -> operations::discard_list {
+    if (!arguments.is_permanent)
+      return {};
+    const auto found =
+        operations::delete_schemas({.chosen = arguments.chosen, .is_permanent = true, .is_dry_run = true}, registry);
+    if (!found)
+      return {};
+    return {"Records that use " + std::string{found->size() == 1 ? "version " : "versions "}
+            + strings::join(*found, ", ") + " of " + subject + " may become unreadable. This changes the registry "
+            + registry.server_name() + '.'};
   };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards))
     return exit_failed;

@@ -1,5 +1,6 @@
 // troupe topic alter: options and the number of partitions.
 #include "actors/operations/topic_changes.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
 
@@ -42,8 +43,11 @@ int alter_topics(const topic_arguments& arguments, const streams& to, admin_clie
       return all;
     };
     auto preview = [&](const std::string&) { return arguments.prompt().preview(client, discards); };
+    const plan_subjects subjects{client, {name}};
     if (!arguments.prompt().allows_alteration(to, discards(), client, growth_discards))
       return exit_failed;
+    if (auto same = subjects.check_unchanged(); !same)
+      return report(to, same.error());
     auto altered = alter_topic(arguments, client, name, *changes);
     code = std::max(code, report_changes(arguments, to, altered,
                                          arguments.only_validates ? "would alter topic" : "altered topic",

@@ -5,6 +5,7 @@
 #include "cli/cluster/cluster_status.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
@@ -66,8 +67,11 @@ int delete_topics(const topic_arguments& arguments, const streams& to, admin_cli
   if (auto reached = client.live_brokers(); !reached)
     return report(to, reached.error());
   auto discards = [&] { return deletion_warnings(client, arguments.names); };
+  const plan_subjects subjects{client, arguments.names};
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
+  if (auto same = subjects.check_unchanged(); !same)
+    return report(to, same.error());
   if (!arguments.only_validates)
     return report_changes(arguments, to, client.delete_topics(arguments.names), "deleted topic", missing);
   auto preview = [&](const std::string& name) {

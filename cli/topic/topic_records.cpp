@@ -1,5 +1,6 @@
 // troupe topic offsets and troupe topic delete-records: where the records of a topic begin and end.
 #include "actors/operations/topic_changes.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
@@ -98,8 +99,11 @@ int delete_records_of(const topic_info& topic, const topic_arguments& arguments,
   if (!before)
     return report(to, before.error());
   auto discards = [&] { return operations::record_discards(client, topic, *before); };
+  const plan_subjects subjects{client, {topic.name}};
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
+  if (auto same = subjects.check_unchanged(); !same)
+    return report(to, same.error());
   auto deleted = operations::delete_records_before(client, topic, *before, arguments.only_validates);
   if (!deleted)
     return report(to, deleted.error());

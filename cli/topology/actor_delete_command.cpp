@@ -49,6 +49,7 @@ void show_deletion_plan(const streams& to, const operations::actor_deletion& pla
 }
 
 int delete_one_actor(const actor_delete_arguments& arguments, const streams& to, admin_client& admin) {
+  const plan_subjects subjects{admin, {}, {arguments.name}};
   auto plan = operations::plan_actor_deletion(admin, arguments.name, arguments.deletes_state);
   if (!plan)
     return report(to, plan.error());
@@ -58,6 +59,8 @@ int delete_one_actor(const actor_delete_arguments& arguments, const streams& to,
   if (!arguments.is_dry_run && !arguments.is_confirmed
       && !ask_for_yes(to, admin, "Type yes to delete actor '" + arguments.name + "': "))
     return report(to, "nothing was changed: confirm the deletion on a terminal or with --yes");
+  if (auto same = subjects.check_unchanged(); !same)
+    return report(to, same.error());
   const auto left_behind = arguments.is_dry_run
                                ? operations::check_may_delete_actor(admin, *plan).map([] { return std::string{}; })
                                : operations::run_actor_deletion(admin, *plan);

@@ -108,6 +108,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
+  const plan_subjects subjects{admin, {}, {arguments.name}};
   auto plan = operations::plan_actor_reset(admin, arguments.name,
                                            arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
@@ -131,7 +132,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
                   + " of '" + arguments.name + "'";
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "Warning: " + effect + ". Type yes to continue: "))
       return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
-    if (auto done = operations::reset_actor(admin, *plan); !done)
+    if (auto done = subjects.check_unchanged().and_then([&] { return operations::reset_actor(admin, *plan); }); !done)
       return report(to, done.error());
   } else if (auto allowed = operations::check_may_change_actor(admin, operations::actor_change::reset, arguments.name);
              !allowed) {

@@ -116,8 +116,9 @@ private:
                              + "' would stop, because it lacks an ACL that its new defaults need");
     if (arguments_.is_dry_run)
       return check_steps();
-    if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }) && !confirm())
-      return report(to_, "nothing was changed: the plan discards data; confirm it on a terminal or with --yes");
+    if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }))
+      if (auto confirmed = confirm(); !confirmed)
+        return report(to_, confirmed.error());
     if (auto code = record_owners(); code != exit_done)
       return code;
     // The controller may put new partitions on a broker that is being drained, so placement is planned again.
@@ -326,11 +327,24 @@ private:
     return lines;
   }
 
-  bool confirm() const {
-    return arguments_.is_confirmed
-           || confirm_plan(
-               to_, &admin_, deleted_records(), [this] { return deleted_records(); },
-               "The marked changes discard data. Type yes to apply them: ");
+  std::vector<std::string> discarding_steps_of(std::string_view kind) const {
+    std::vector<std::string> names;
+    for (const auto& one : steps_)
+      if (one.change.kind == kind && one.change.discards_data)
+        names.push_back(one.change.name);
+    return names;
+  }
+
+  result<void> confirm() const {
+    if (arguments_.is_confirmed)
+      return {};
+    const plan_subjects subjects{admin_, discarding_steps_of("topic"), discarding_steps_of("actor")};
+    if (!confirm_plan(
+            to_, &admin_, deleted_records(), [this] { return deleted_records(); },
+            "The marked changes discard data. Type yes to apply them: "))
+      return fail(errc::invalid_request,
+                  "nothing was changed: the plan discards data; confirm it on a terminal or with --yes");
+    return subjects.check_unchanged();
   }
 
   const topology_arguments& arguments_;

@@ -163,8 +163,12 @@ result<json> post_configs(api_call& call) {
     return altered.map(acknowledged);
   // The user confirms the limits. The number of records beyond them rises with the clock.
   const auto before = call.admin.describe_configs(resource).value_or(std::vector<admin_client::config_entry>{});
+  json effect{{"limits", operations::discard_warnings(changes, before)}};
+  if (resource.type == admin_client::resource_type::topic)
+    if (const auto topic = call.admin.describe_topic(resource.name))
+      effect["topic_id"] = topic->id.to_string();
   return json{{"warnings", operations::config_discards(call.admin, resource, changes)},
-              {"plan", {{"digest", digest_of(operations::discard_warnings(changes, before))}}}};
+              {"plan", {{"digest", digest_of(effect)}}}};
 }
 
 } // namespace

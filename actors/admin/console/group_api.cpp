@@ -207,8 +207,13 @@ result<json> post_reset(api_call& call) {
   json out{{"offsets", std::move(rows)}, {"warnings", plan->discards()}};
   if (arguments.flag("dry_run")) {
     out["plan"] = {{"offsets", json::object()}, {"to", nullptr}, {"value", nullptr}};
-    for (const auto& [topic, offsets] : plan->after)
+    for (const auto& [topic, offsets] : plan->after) {
+      const auto described = call.admin.describe_topic(topic);
+      if (!described)
+        return tl::unexpected{described.error()};
+      out["topic_ids"][topic] = described->id.to_string();
       out["plan"]["offsets"][topic] = offsets_json(offsets);
+    }
   }
   return plan->apply(call.admin, arguments.flag("dry_run")).map([&] { return std::move(out); });
 }

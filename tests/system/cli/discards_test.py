@@ -62,6 +62,65 @@ def a_plan_that_changes_during_the_question_is_shown_again(broker):
 
 
 @cases.case
+def a_reset_that_would_skip_more_is_shown_again(broker):
+    topic = filled(broker, "rewound")
+    broker.commit("rewinder", topic, 4)
+    reset = ["group", "reset-offsets", "rewinder", "--to", "end"]
+    code, screen = on_terminal(broker, "yes\nno", *reset, meanwhile=lambda: broker.commit("rewinder", topic, 0))
+    check_contains(screen, "skips 1 record", "The plan has changed", "skips 5 records")
+    check_equal((code, broker.run("group", "offsets", "rewinder").out), (1, f"{topic},0,0\n"), screen)
+
+
+@cases.case
+def a_yes_is_not_for_a_topic_that_was_created_again(broker):
+    def recreate():
+        broker.run("topic", "delete", topic)
+        filled(broker, topic)
+        broker.commit("reader", topic, 1)
+
+    topic = filled(broker, "replaced")
+    broker.commit("reader", topic, 1)
+    file = broker.folder / "shorter.toml"
+    file.write_text(f'[[topic]]\nname = "{topic}"\npartitions = 1\nretention_ms = 1000\n')
+    for command in (
+        ["topic", "delete", topic],
+        ["topic", "delete-records", topic, "--before", "end"],
+        ["topic", "alter", topic, "-o", "retention.ms=1s"],
+        ["group", "reset-offsets", "reader", "--to", "end"],
+        ["apply", str(file)],
+    ):
+        code, screen = on_terminal(broker, "yes", *command, meanwhile=recreate)
+        check_contains(screen, "was deleted and created again")
+        check_equal((code, len(broker.values(topic))), (1, 5), screen)
+
+
+@cases.case
+def a_yes_is_not_for_an_actor_that_was_created_again(broker):
+    def create():
+        broker.run("apply", file, deadline_s=90)
+        broker.run("actor", "wait", "twin", deadline_s=90)
+
+    def recreate():
+        broker.run("actor", "delete", "twin", "--delete-state", "--yes")
+        create()
+
+    file = broker.folder / "twin.toml"
+    file.write_text(
+        'topic = [{name = "twin-in"}, {name = "twin-out"}]\n'
+        '[[actor]]\nname = "twin"\ntype = "copy"\ninputs = ["twin-in"]\noutputs = ["twin-out"]\n'
+    )
+    create()
+    for command in (["reset", "twin"], ["delete", "twin", "--delete-state"]):
+        code, screen = on_terminal(broker, "yes", "actor", *command, meanwhile=recreate)
+        check_contains(screen, "was changed or replaced")
+        check_equal(code, 1, screen)
+    code, screen = on_terminal(
+        broker, "yes", "actor", "delete", "twin", meanwhile=lambda: broker.run("actor", "pause", "twin")
+    )
+    check_equal(code, 0, screen)
+
+
+@cases.case
 def a_shorter_retention_says_when_records_go(broker):
     broker.run("topic", "create", "aging", "-p", 2, "-o", "retention.ms=-1", "-o", "segment.ms=3h")
     for partition in (0, 1):

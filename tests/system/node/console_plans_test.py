@@ -40,6 +40,13 @@ def a_changed_plan_is_refused(node, console):
     plan = console("groups/reset", **reset, dry_run=True)["plan"]
     node.commit("g", "t", 2)
     console.refuses(412, OUT_OF_DATE, "groups/reset", **reset | plan)
+    shorter = {"type": "topic", "name": "t", "configs": {"retention.ms": "1000"}}
+    for route, request in (("groups/reset", reset), ("configs/alter", shorter)):
+        plan = console(route, **request, dry_run=True)["plan"]
+        recreate()
+        console_api.produce(node, "t", list("abcd"))
+        node.commit("g", "t", 2)
+        console.refuses(412, OUT_OF_DATE, route, **request | plan)
     console.refuses(400, "maps topics to partitions", "groups/reset", name="g", offsets={"t": {"0": "x"}})
     console.refuses(400, "exactly one of", "groups/reset", name="g")
     console.refuses(400, "both 'partition' and 'offset'", "letters/skip", name="accounts", offset=0)

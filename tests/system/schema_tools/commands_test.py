@@ -5,8 +5,8 @@ import re
 
 import console_api
 import wire
-from commands import troupe
-from report import Cases, check, check_equal, main
+from commands import on_terminal, troupe
+from report import Cases, check, check_contains, check_equal, main
 from schema_samples import MONEY, SchemaNode, an_order, order
 
 cases = Cases("schema_commands")
@@ -197,6 +197,19 @@ def records_are_filtered_and_odd_ones_kept(broker):
             "the console",
         )
     console.refuses(400, "not a condition", "records/search", topic="mixed", where="id")
+
+
+@cases.case
+def a_version_that_is_registered_during_the_question_is_shown(broker):
+    def register(*names):
+        fields = [{"name": name, "type": "int", "default": 0} for name in names]
+        broker.register("growing", {"type": "record", "name": "Growing", "fields": fields})
+
+    register("a")
+    command = ["schema", "delete", "growing", "--permanent"]
+    code, screen = on_terminal(broker, "yes\nno", *command, meanwhile=lambda: register("a", "b"))
+    check_contains(screen, "version 1 of growing", "The plan has changed", "versions 1, 2 of growing")
+    check_equal((code, len(broker.command("schema", "list", "growing"))), (1, 2), screen)
 
 
 if __name__ == "__main__":
