@@ -17,8 +17,8 @@ cases = Cases("changes")
 
 # By their first or last word: the commands that read, send records, run nodes or write the user's own files.
 UNCHANGING = set(
-    "ask bench bundle calls cert check completion consume describe doctor draw dump get help init list man moves node "
-    "offsets ok-to-stop plan produce profile search show status tell trace traffic try up verify version wait".split()
+    "ask bench bundle calls cert check completion consume describe doctor draw dump get help history init list man moves "
+    "node offsets ok-to-stop plan produce profile search show status tell trace traffic try up verify version wait".split()
 )
 # These need several nodes or a disaster, so the tests of their features run them. A "!" marks what discards data.
 ELSEWHERE = (
