@@ -143,7 +143,7 @@ def groups_are_seen_sent_back_and_deleted(broker):
     check_equal(reset("--to", "beginning", "--dry-run"), [(0, 60, 0, False), (1, None, 0, False)], "a dry run")
     check_equal(described()[2], [(0, 60, 40)], "after a dry run")
     check_equal(reset("--to=-5", "--partition", 0), [(0, 60, 95, True)], "the last five")
-    check_equal(reset("--to", 1000, "--topic", "grouped", "-p", 0), [(0, 95, 100, True)], "beyond the end")
+    check_equal(reset("--to", 1000, "--topic", "grouped", "-p", 0, "--yes"), [(0, 95, 100, True)], "beyond the end")
     check_equal(reset("--to", "@0", "-p", 0), [(0, 100, 0, True)], "by time")
     check_equal(described()[2], [(0, 0, 100)], "where it is now")
 
