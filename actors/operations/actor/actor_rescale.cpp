@@ -167,7 +167,7 @@ private:
     std::map<std::string, std::int32_t> counts;
     for (const auto& name : topics) {
       auto topic = admin_.describe_topic(name);
-      if (!topic && topic.error() == errc::unknown_topic_or_partition && !target->is_placed && name == topics.back())
+      if (!topic && topic.error() == errc::not_found && !target->is_placed && name == topics.back())
         return fail(errc::not_found, "there is no such actor, only a consumer group of that name without a changelog");
       if (!topic)
         return fail(std::move(topic));
