@@ -39,7 +39,12 @@ std::string_view unit_name(option_kind kind) {
   return {};
 }
 
-std::vector<listed_option> list_node_options() { return list_rows(node_option_table()); }
+std::vector<listed_option> list_node_options() {
+  auto all = list_rows(node_option_table());
+  // The stored default applies only to a node without peers.
+  std::ranges::find(all, "default_replication_factor", &listed_option::name)->default_value = "automatic";
+  return all;
+}
 
 std::vector<listed_option> list_listener_options() { return list_rows(listener_option_table()); }
 

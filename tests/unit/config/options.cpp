@@ -130,5 +130,6 @@ CAF_TEST(the listing has every option in words) {
                               "Records older than this are deleted, by whole segments; -1 keeps them forever."}));
   CAF_CHECK_EQUAL(find("log_segment_bytes").allowed, "from 1MiB to 2147483647");
   CAF_CHECK_EQUAL(find("log_format").allowed, "text or json");
+  CAF_CHECK_EQUAL(find("default_replication_factor").default_value, "automatic");
   CAF_CHECK_EQUAL(list_listener_options().size(), listener_option_table().size());
 }
