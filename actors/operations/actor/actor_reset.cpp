@@ -110,6 +110,15 @@ std::string words_without_time(const client::group_offset& before) {
   return to_metadata(mark);
 }
 
+/// A later reset of some keys must not bring back the inputs that this one leaves out.
+void note_start_of_state(client::offset_map& commits) {
+  for (auto& [input, position] : commits) {
+    auto mark = worker::parse_input_mark(position.metadata);
+    mark.state_begins = position.next.value();
+    position.metadata = to_metadata(mark);
+  }
+}
+
 std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
   std::vector<std::string> warnings;
   for (const auto& input : actor.inputs)
@@ -242,6 +251,8 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
       for (auto [partition, next] : offsets)
         (*commits)[{topic, partition}] = {next, no_leader_epoch,
                                           words_after_reset(before[{topic, partition}], reset_ms)};
+    if (plan.changelog)
+      note_start_of_state(*commits);
     if (auto stored = store_group_commits(admin, plan.name, *commits); !stored)
       return stored;
     pass_dead_letters(admin, plan);

@@ -89,7 +89,9 @@ result<void> handled_inputs::follow(admin_client& admin, const client::offset_ma
 result<void> handled_inputs::follow_partition(admin_client& admin, const client::named_partition& partition,
                                               offset start, const client::group_offset& commit) {
   const auto mark = worker::parse_input_mark(commit.metadata);
-  const auto resume_at = std::min(std::exchange(complete_until_[partition], commit.next), commit.next);
+  const auto complete_until =
+      std::max(std::exchange(complete_until_[partition], commit.next), offset{mark.state_begins});
+  const auto resume_at = std::min(complete_until, commit.next);
   if (start > resume_at && commit.next > resume_at)
     truncated_.insert(partition);
   auto& inputs = found_[partition];

@@ -61,6 +61,12 @@ std::int64_t watermark_for(worker::call_state& state, worker::window_table& wind
   return std::max(watermark_ms, known->second);
 }
 
+/// A timer that a repeated input sets must fire between the same inputs as it did the first time.
+std::int64_t start_of_delay_ms(const message* record, std::int64_t now_ms) {
+  const auto is_repeat = record != nullptr && record->timestamp() >= 0 && record->header(repeat_header);
+  return is_repeat ? std::min(record->timestamp(), now_ms) : now_ms;
+}
+
 } // namespace
 
 // --- stored timers ---
@@ -84,8 +90,10 @@ void context::schedule_encoded(std::string_view key, const timer_time& when, std
                                   time.tables.schedule({key, name}, worker::event_instant{event->ms}, cause));
   }
   const auto* wall = std::get_if<wall_time>(&when);
-  const worker::wall_instant due{
-      wall != nullptr ? wall->ms : now() + worker::bounded_delay(std::get<std::chrono::milliseconds>(when)).count()};
+  const worker::wall_instant due{wall != nullptr
+                                     ? wall->ms
+                                     : start_of_delay_ms(state_->record, now())
+                                           + worker::bounded_delay(std::get<std::chrono::milliseconds>(when)).count()};
   worker::require_stored(state_->stores, time.tables.schedule({key, name}, due, cause));
 }
 

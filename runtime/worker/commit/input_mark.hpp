@@ -48,6 +48,8 @@ struct input_mark {
   std::optional<event_instant> older_latest{}; ///< as time_mark::latest, by releases up to 0.6.0
   std::int64_t reset = 0;   ///< when `troupe actor reset` last moved the offsets; see replayed_letter.hpp
   std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
+  /// The state was built from this offset on, because a reset has left out the records before it.
+  std::int64_t state_begins = 0;
   /// After a reset of some keys, this input waits until the same partition of NAME-replay is handled up to this offset.
   std::int64_t repeats_end = 0;
   /// Offsets by stage, each as a word such as "cut12=500"; see rescale_cuts.hpp.

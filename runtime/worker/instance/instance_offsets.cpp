@@ -45,6 +45,7 @@ void instance_offsets::note_truncation(const client::named_partition& input, off
   for (auto& [first, length] : mark.failed_asks)
     length = std::min(length, next.value() - first);
   mark.answered = std::min(mark.answered, next.value());
+  mark.state_begins = std::min(mark.state_begins, next.value());
   open_runs_.erase(input);
 }
 
@@ -73,6 +74,7 @@ input_mark instance_offsets::mark(const client::named_partition& input, const cr
   mark.lanes = own.lanes;
   mark.time = own.time;
   mark.repeats_end = own.repeats_end;
+  mark.state_begins = own.state_begins;
   mark.failed_asks = own.failed_asks;
   mark.incarnations = own.incarnations;
   mark.answered = own.answered > next.value() ? own.answered : 0;

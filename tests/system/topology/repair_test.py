@@ -276,6 +276,40 @@ def state_from_a_former_input_is_a_gap(broker):
 
 
 @cases.case
+def inputs_that_a_whole_reset_left_out_stay_out(broker):
+    spoil(broker, "anew")
+    for number, how in ((3, ["--to", "end"]), (4, ["--keep-offsets"])):
+        broker.run("actor", "reset", "anew", *how, "--yes", deadline_s=90)
+        write(broker, "anew", [number])
+        wait(broker, "anew")
+        broker.run("actor", "reset", "anew", "--key", "ada", "--yes", deadline_s=90)
+        wait(broker, "anew")
+        check_equal(seen(broker, "anew"), dict.fromkeys(KEYS, f"+{number}"), f"the state after {how}")
+
+
+@cases.case
+def a_delay_ends_the_same_sessions_again(broker):
+    script = """function handle(record, state)
+      state.count = (state.count or 0) + 1
+      troupe.schedule("idle", 500)
+      return state
+    end
+    function expired(timer, state) troupe.send("@-out", timer.key, state.count) troupe.delete() end
+    """
+    deploy(broker, "cart", "", script)
+
+    def sessions():
+        return [(int(one["value"]), is_repeat(one)) for one in outputs(broker, "cart-out")]
+
+    write(broker, "cart", [1, 2], keys=["ada"])
+    expect(sessions, [(2, False)], "the first session")
+    write(broker, "cart", [3], keys=["ada"])
+    expect(sessions, [(2, False), (1, False)], "both sessions")
+    broker.run("actor", "reset", "cart", "--key", "ada", "--yes", deadline_s=90)
+    expect(lambda: sessions()[2:], [(2, True), (1, True)], "the repeated sessions")
+
+
+@cases.case
 def a_dead_letter_does_not_count_twice(broker):
     letters = 'dead_letter_topic = "lettered-dead"'
     broker.run("topic", "create", "lettered-dead")
