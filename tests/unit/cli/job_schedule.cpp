@@ -52,7 +52,7 @@ struct simulated_queue : share::share_rig {
     for (restart_worker(false);; run(step_ms)) {
       CAF_REQUIRE_LESS(now.ms - start_ms, 60 * minute_ms);
       auto effects = schedule.advance(now.ms);
-      for (const auto& [delivery, type] : effects.verdicts)
+      for (const auto& [delivery, type, error] : effects.verdicts)
         CAF_REQUIRE(acknowledge(delivered[delivery], delivered[delivery],
                                 share::acknowledge_type{static_cast<std::int8_t>(type)})
                     == errc::none);
