@@ -1,6 +1,7 @@
 # docker build -f Containerfile -t troupe .      See docs/containers.md.
-ARG DEBIAN=12
-FROM docker.io/library/debian:${DEBIAN}-slim AS build
+FROM docker.io/library/gcc:16 AS build
+COPY --from=docker.io/mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+RUN micromamba create -y -p /opt/cmake -c conda-forge cmake=4.4 && ln -s /opt/cmake/bin/cmake /opt/cmake/bin/ctest /usr/local/bin
 WORKDIR /source
 COPY scripts/install-dependencies.sh scripts/
 RUN scripts/install-dependencies.sh image

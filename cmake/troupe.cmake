@@ -7,7 +7,7 @@ target_include_directories(troupe_flags INTERFACE
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/troupe>
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>
   $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/generated>)
-target_compile_features(troupe_flags INTERFACE cxx_std_20)
+target_compile_features(troupe_flags INTERFACE cxx_std_23)
 target_compile_options(troupe_flags INTERFACE $<BUILD_INTERFACE:-Wall;-Wextra;-Wpedantic>)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   # As on x86-64, so that hashes, comparisons and floating-point results are the same on every node.
@@ -17,7 +17,7 @@ if(TROUPE_SANITIZE)
   target_compile_options(troupe_flags INTERFACE
     -fsanitize=${TROUPE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE})
-  # With sanitizers, GCC 12 warns of std::regex's own insides.
+  # With sanitizers, GCC warns of std::regex's own insides.
   target_compile_options(troupe_flags INTERFACE $<BUILD_INTERFACE:-Wno-maybe-uninitialized>)
   if(TROUPE_SANITIZE MATCHES undefined)
     # CAF binds a null reference in one of its headers; the null check would stop on it.

@@ -33,7 +33,7 @@ checked<topology> load_topology(const std::string& path, const topology_request&
   for (auto& overlay : loaded.overlays)
     overlay.text = read(overlay.path);
   if (!found.empty())
-    return tl::unexpected(std::move(found));
+    return std::unexpected(std::move(found));
   auto parsed = parse_topology(text, path, loaded);
   if (parsed)
     parsed->path = lasting_path(path);

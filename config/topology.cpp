@@ -461,7 +461,7 @@ checked<toml_text> read_document(topology_reading& state, std::string_view text,
   if (is_properties(text, source)) {
     if (source != state.source())
       return refuse({{source}, "an overlay cannot be a properties file", "write it in TOML, or use --set"});
-    return read_properties(text, source).map([&](const setting_list& settings) {
+    return read_properties(text, source).transform([&](const setting_list& settings) {
       if (settings.empty())
         state.top.warnings.push_back({{source}, "no properties", "the defaults apply"});
       state.top.take(settings, unknown_keys::warn);
@@ -476,7 +476,7 @@ checked<toml_text> read_document(topology_reading& state, std::string_view text,
     return request.variables(name);
   });
   if (!expanded)
-    return tl::unexpected(std::move(expanded.error()));
+    return std::unexpected(std::move(expanded.error()));
   auto parsed = parse_toml(*expanded, source);
   if (!parsed.found.empty() && text.find(" = ") == text.npos && is_properties(text, {}))
     return refuse({{source, 1, 1}, "this is a Kafka properties file", "give it the extension .properties"});
@@ -518,18 +518,18 @@ checked<topology> parse_topology(std::string_view text, const std::string& sourc
   state.variables = request.environment;
   auto parsed = read_document(state, text, source, request);
   if (!parsed)
-    return tl::unexpected(std::move(parsed.error()));
+    return std::unexpected(std::move(parsed.error()));
   state.found = std::move(parsed->found);
   for (auto& file : request.overlays) {
     auto overlay = read_document(state, file.text, file.path, request);
     if (!overlay)
-      return tl::unexpected(std::move(overlay.error()));
+      return std::unexpected(std::move(overlay.error()));
     state.add(std::move(overlay->found));
     merge_overlay(parsed->table, std::move(overlay->table));
   }
   auto environment = read_environment(state.variables);
   if (!environment)
-    return tl::unexpected(std::move(environment.error()));
+    return std::unexpected(std::move(environment.error()));
   state.environment = std::move(*environment);
   topology made;
   take_top(state, parsed->table, request, made);
@@ -560,7 +560,7 @@ checked<topology> parse_topology(std::string_view text, const std::string& sourc
   }
   put_in_order(state.found);
   if (!state.found.empty())
-    return tl::unexpected(std::move(state.found));
+    return std::unexpected(std::move(state.found));
   return made;
 }
 

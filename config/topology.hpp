@@ -91,7 +91,7 @@ struct topology {
 
 /// The value of a topic's option as the protocol has it ("7d" -> "604800000"), or what is wrong with option or value.
 using topic_option_reader =
-    std::function<tl::expected<std::string, refusal>(std::string_view name, std::string_view value)>;
+    std::function<std::expected<std::string, refusal>(std::string_view name, std::string_view value)>;
 
 struct overlay_file {
   std::string path;

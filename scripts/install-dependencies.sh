@@ -4,19 +4,20 @@
 #   scripts/install-dependencies.sh JOB...     JOB: build demo test test-slow deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants hosts systemd
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
+# GCC, CMake, Python, Go, Node.js, Java and Maven must be there already: Debian's are older than the README requires.
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
 set -euo pipefail
 
 # What each package is for is said in docs/design/runtime.md.
-compiler=(make g++ cmake ninja-build ccache)
+build_tools=(make binutils libc6-dev ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
-  zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
+  zlib1g-dev libssl-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
   libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev libcctz-dev libsimdjson-dev libxxhash-dev
   liblua5.4-dev)
 inputs=("${libraries[@]}" libjs-chart.js librocksdb-dev libpq-dev libprotoc-dev libutfcpp-dev tzdata)
-build=("${compiler[@]}" "${inputs[@]}")
+build=("${build_tools[@]}" "${inputs[@]}")
 # For configuring the tests and examples.
-tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold gdb)
+tests=("${build[@]}" pkg-config librdkafka-dev protobuf-compiler mold gdb)
 
 packages_of() {
   case $1 in
@@ -24,55 +25,39 @@ packages_of() {
     libraries) echo "${libraries[@]}" ;;
     sysroot) echo "${inputs[@]}" librdkafka-dev base-files libc-bin ca-certificates busybox bash ;;
     build) echo "${build[@]}" ;;
-    demo) echo "${build[@]}" python3 kcat ;;
-    test) echo "${tests[@]}" curl kcat logrotate patch openssl python3-venv zsh postgresql pgbouncer ;;
+    demo) echo "${build[@]}" kcat ;;
+    test) echo "${tests[@]}" curl kcat logrotate patch openssl zsh postgresql pgbouncer ;;
     test-slow) echo "$(packages_of test)" nginx-light ;;
     mutants) echo "$(packages_of test)" rsync ;;
-    deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
+    deb) echo "${tests[@]}" dpkg-dev patchelf lintian systemd procps util-linux ;;
     systemd) echo "$(packages_of deb)" qemu-system-x86 mmdebstrap e2fsprogs ;;
-    dist) echo "${build[@]}" ca-certificates python3 ;;
-    dist-test) echo "${tests[@]}" curl python3-venv iproute2 util-linux openssl debootstrap postgresql ;;
-    arm64) echo "$(packages_of test)" g++-aarch64-linux-gnu qemu-user-static iproute2 util-linux ;;
+    dist) echo "${build[@]}" ca-certificates ;;
+    dist-test) echo "${tests[@]}" curl iproute2 util-linux openssl debootstrap postgresql ;;
+    arm64) echo "$(packages_of test)" qemu-user-static iproute2 util-linux ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
-    deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux kcat openssl ;;
-    ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven postgresql ;;
-    migration) echo "${tests[@]}" kcat default-jdk-headless maven openssl python3-venv golang-go ;;
-    clients-sample) echo "${tests[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
-    clients) echo "$(packages_of clients-sample)" default-jdk-headless maven syslog-ng-core syslog-ng-mod-http ;;
+    deploy) echo "$(packages_of image)" iproute2 util-linux kcat openssl ;;
+    ecosystem) echo "${tests[@]}" kcat postgresql ;;
+    migration) echo "${tests[@]}" kcat openssl ;;
+    clients-sample) echo "${tests[@]}" kcat openssl ;;
+    clients) echo "$(packages_of clients-sample)" syslog-ng-core syslog-ng-mod-http ;;
     tiering-sample) echo "${tests[@]}" kcat openssl libfaketime ;;
-    tiering) echo "$(packages_of tiering-sample)" default-jdk-headless maven ;;
-    upgrade) echo "${tests[@]}" git kcat python3-venv ;;
-    lint) echo "${tests[@]}" git clang-tidy-22 universal-ctags shellcheck python3-venv golang-go nodejs npm ;;
+    tiering) echo "$(packages_of tiering-sample)" ;;
+    upgrade) echo "${tests[@]}" git kcat ;;
+    lint) echo "${tests[@]}" git clang-tidy-22 universal-ctags shellcheck ;;
     dashboard) echo "${tests[@]}" chromium ;;
-    faults) echo "${tests[@]}" gcc kcat iproute2 openssl e2fsprogs xfsprogs btrfs-progs ;;
-    hosts) echo "${build[@]}" python3 kcat iproute2 util-linux nftables dnsmasq-base libfaketime curl openssl rsync ;;
-    fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
-    sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 python3-venv ;;
-    compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
-    compare) echo "${tests[@]}" default-jdk-headless maven gnuplot-nox kcat wrk openssl xfsprogs ;;
+    faults) echo "${tests[@]}" kcat iproute2 openssl e2fsprogs xfsprogs btrfs-progs ;;
+    hosts) echo "${build[@]}" kcat iproute2 util-linux nftables dnsmasq-base libfaketime curl openssl rsync ;;
+    fuzz) echo "${tests[@]}" clang-22 libclang-rt-22-dev ;;
+    sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-22 ;;
+    compat) echo "${tests[@]}" dpkg-dev rapidjson-dev openssl ;;
+    compare) echo "${tests[@]}" gnuplot-nox kcat wrk openssl xfsprogs ;;
     profile) echo "${tests[@]}" linux-perf ;;
     format) echo clang-format ;;
     *) echo "unknown job: $1 (see the head of $0)" >&2; return 2 ;;
   esac
 }
 
-# A tool that came by another way than its package counts as there.
-tool_of() {
-  case $1 in
-    npm) echo npm ;;
-    nodejs) echo node ;;
-    golang-go) echo go ;;
-    maven) echo mvn ;;
-    default-jdk-headless) echo javac ;;
-    *) return 1 ;;
-  esac
-}
-
 is_there() {
-  local tool
-  if tool=$(tool_of "$1") && command -v "$tool" > /dev/null; then
-    return 0
-  fi
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null)" = installed ]
 }
 
@@ -82,7 +67,7 @@ if [ "${1:-}" = --list ]; then
   shift
 fi
 if [ $# -eq 0 ]; then
-  sed -n '2,7p' "$0" >&2
+  sed -n '2,8p' "$0" >&2
   exit 2
 fi
 

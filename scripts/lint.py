@@ -13,11 +13,11 @@ from pathlib import Path
 from tidy import CONFIGURED, WORK, check_cpp, output
 
 FIRST_RELEASE = "b089012"
-PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1", "pytest==8.4.1"]  # pytest for the types of the wheel's plugin
+PYTHON_TOOLS = ["ruff==0.17.9", "mypy==2.5.0", "pytest==9.2.0"]  # pytest for the types of the wheel's plugin
 WEB_TOOLS = Path("scripts/web_lint")
 THIRD_PARTY = [
-    "preact/dist/preact.umd.js",
-    "preact/hooks/dist/hooks.umd.js",
+    "preact/dist/preact.mjs",
+    "preact/hooks/dist/hooks.mjs",
     "@dagrejs/dagre/dist/dagre.min.js",
     "diff/dist/diff.min.js",
 ]

@@ -17,7 +17,7 @@ from pathlib import Path
 CLANG_TIDY = "clang-tidy-22"
 IDLE_PRIORITY = ["chrt", "--idle", "0"]
 FLAGS = [
-    "-std=c++20",
+    "-std=c++23",
     "-w",
     "-I.",
     "-Iinclude",
@@ -160,8 +160,8 @@ def tidy(batch: list[str], new: list[str]) -> bool:
     entries = [cache_entry(unit, new) for unit in batch]
     source = WORK / f"{entries[0].name[:16]}.cpp"
     source.write_text(text := "".join(batch))
-    gcc_headers = output("gcc", "-print-file-name=include")[0]  # for backtrace.h
-    flags = [*FLAGS, f"-isystem{GENERATED}", f"-isystem{CONFIGURED}/generated", f"-idirafter{gcc_headers}"]
+    gcc = Path(output("c++", "-print-libgcc-file-name")[0]).parent  # the standard library that the build uses
+    flags = [*FLAGS, f"-isystem{GENERATED}", f"-isystem{CONFIGURED}/generated", f"--gcc-install-dir={gcc}"]
     done = subprocess.run(
         [*IDLE_PRIORITY, CLANG_TIDY, "--quiet", header_filter(text, new), str(source), "--", *flags],
         capture_output=True,

@@ -5,4 +5,5 @@ troupe_precompile(test-main unoptimized)
 set_source_files_properties(support/paths.cpp PROPERTIES
   COMPILE_DEFINITIONS "TROUPE_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\";TROUPE_BUILD_DIR=\"${PROJECT_BINARY_DIR}\"")
 
+add_compile_options(-Wno-unused-result) # a test often ignores the result of a step whose effect it checks
 troupe_add_subdirectories()

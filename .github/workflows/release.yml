@@ -30,7 +30,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # for the previous release's tests
-      - name: Build the image on Debian 12
+      - name: Build the image
         run: |
           docker build -f Containerfile --build-arg JOBS="$(nproc)" --target build -t builder .
           docker build -f Containerfile --build-arg JOBS="$(nproc)" -t localhost/troupe .
@@ -44,7 +44,9 @@ jobs:
         run: |
           # The tests create namespaces and mounts, and some list the files with git.
           docker create --name dist --init --privileged builder \
-            sh -ec 'apt-get -q -y install git; make test test-rest release-check dist-test TROUPE_CCACHE=no'
+            sh -ec 'micromamba create -y -p /opt/tools -c conda-forge python=3.15 go=1.27 nodejs=26 openjdk=25 maven=3.10
+              mkdir /opt/bin; for tool in python3 go node npm java javac mvn; do ln -s /opt/tools/bin/$tool /opt/bin; done
+              PATH=/opt/bin:$PATH make test test-rest release-check dist-test TROUPE_CCACHE=no'
           docker cp .git dist:/source
           docker start --attach dist
           docker cp dist:/source/build/dist dist

@@ -22,7 +22,7 @@ bool is_open(const access_policy& access, const http_request& request) {
 result<security::principal> identify(const admin_environment& environment, const metadata::metadata_image& image,
                                      const http_request& request) {
   if (has_credentials(request))
-    return verify_credentials(environment, image, request).map([](verified_client client) {
+    return verify_credentials(environment, image, request).transform([](verified_client client) {
       return std::move(client.user);
     });
   if ((environment.access.requires_login && !is_open(environment.access, request)) || request.path == login_path)
@@ -93,7 +93,7 @@ result<verified_client> verify_credentials(const admin_environment& environment,
   return fail(std::move(user));
 }
 
-tl::expected<security::principal, http_response>
+std::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request) {
   auto route = find_route(request);
   security::principal client{.host = request.client.host};
@@ -102,19 +102,20 @@ admit(const admin_environment& environment, const metadata::metadata_image& imag
   if (access.requires_login || access.enforces_acls() || request.path == login_path
       || ((route.target || !access.is_known) && has_credentials(request))) {
     if (!environment.security || environment.phase->load() == node_phase::starting || image.cluster_id().empty())
-      return tl::unexpected{refusal(503, "the node has not loaded its users and ACLs yet")};
+      return std::unexpected{refusal(503, "the node has not loaded its users and ACLs yet")};
     auto identified = identify(environment, image, request);
     if (!identified)
-      return tl::unexpected{refusal(401, identified.error().detail)};
+      return std::unexpected{refusal(401, identified.error().detail)};
     client = std::move(*identified);
     if (auto refused = check_acls(environment, image, request, route, client))
-      return tl::unexpected{std::move(*refused)};
+      return std::unexpected{std::move(*refused)};
   }
   if (needs_rules)
-    return tl::unexpected{refusal(503, "this node has no Kafka listener, and the brokers have not reported yet whether "
-                                       "they require a login; start a broker, log in, or retry later")};
+    return std::unexpected{refusal(503,
+                                   "this node has no Kafka listener, and the brokers have not reported yet whether "
+                                   "they require a login; start a broker, log in, or retry later")};
   if (auto refused = check_method(environment, request, route))
-    return tl::unexpected{std::move(*refused)};
+    return std::unexpected{std::move(*refused)};
   return client;
 }
 

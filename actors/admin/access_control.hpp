@@ -27,7 +27,7 @@ result<verified_client> verify_credentials(const admin_environment& environment,
                                            const http_request& request, const listener_names& listener = {});
 
 /// The request's principal, or the response that refuses it. Checking a password takes milliseconds.
-tl::expected<security::principal, http_response>
+std::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request);
 
 /// Whether the node's authorizer and those of the brokers that it follows allow it. A denial by the first is audited

@@ -110,7 +110,7 @@ caf::result<std::uint16_t> admin_listener_state::open() {
 
 result<caf::actor> spawn_admin_listener(caf::actor_system& system, const admin_settings& settings,
                                         const admin_environment& environment) {
-  return http::start_loop(system, "http").map([&](const loop_ptr& loop) {
+  return http::start_loop(system, "http").transform([&](const loop_ptr& loop) {
     return http::spawn_on_loop<admin_listener_state>(system, "admin_listener", loop, settings, environment);
   });
 }

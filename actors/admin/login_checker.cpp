@@ -31,11 +31,11 @@ std::optional<login_outcome> login_checker::check_at_once(const http_request& re
   auto is_blank = request.header("authorization") == "Basic Og==" && !request.client.certificate_subject;
   if (is_blank || !has_credentials(request)) {
     if (requires_login_)
-      return tl::unexpected{login_refusal{401, "Authentication required"}};
+      return std::unexpected{login_refusal{401, "Authentication required"}};
     return verified_client{{.host = request.client.host}};
   }
   if (environment_.phase->load() == node_phase::starting || image->cluster_id().empty())
-    return tl::unexpected{login_refusal{503, "The node has not loaded its users yet"}};
+    return std::unexpected{login_refusal{503, "The node has not loaded its users yet"}};
   if (request.header("authorization").empty()) // a certificate, which TLS has verified
     return verify(request, image);
   return find(request, image);
@@ -49,13 +49,13 @@ void login_checker::check_later(http_request request, metadata::image_ptr image,
     done(std::move(*waiting), std::move(outcome));
   };
   if (!jobs_->add(std::move(job)))
-    done(std::move(*waiting), tl::unexpected{login_refusal{503, "Too many logins are waiting; retry later"}});
+    done(std::move(*waiting), std::unexpected{login_refusal{503, "Too many logins are waiting; retry later"}});
 }
 
 login_outcome login_checker::verify(const http_request& request, const metadata::image_ptr& image) {
   auto verified = verify_credentials(environment_, *image, request, names_);
   if (!verified)
-    return tl::unexpected{
+    return std::unexpected{
         login_refusal{401, verified.error().detail, std::chrono::milliseconds{environment_.failed_login_delay_ms}}};
   if (!request.header("authorization").empty())
     remember(request, image, *verified);

@@ -15,7 +15,7 @@ struct login_refusal {
   std::chrono::milliseconds delay{}; ///< of the response, against guessing
 };
 
-using login_outcome = tl::expected<verified_client, login_refusal>;
+using login_outcome = std::expected<verified_client, login_refusal>;
 
 /// Thread-safe. Create it with std::make_shared. Any change of users or ACLs makes it forget all logins.
 class login_checker : public std::enable_shared_from_this<login_checker> {

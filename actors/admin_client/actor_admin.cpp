@@ -83,7 +83,7 @@ result<actors_by_name> list_actors(admin_client& admin) {
   if (auto ok = listed.and_then([](auto& response) { return kafka_result(response.error_code); }); !ok)
     return ok.error() == errc::unsupported_version
                ? result<actors_by_name>{}
-               : fail(ok.map_error(naming_permission(wire::api_key::list_config_resources)));
+               : fail(ok.transform_error(naming_permission(wire::api_key::list_config_resources)));
   std::vector<std::string> names;
   for (auto& resource : listed->config_resources)
     names.push_back(resource.resource_name);
@@ -130,7 +130,7 @@ result<metadata::actor_definition> find_actor(admin_client& admin, const std::st
 
 result<std::int64_t> find_incarnation(admin_client& admin, const std::string& name) {
   const std::string key{metadata::actor_incarnation_key};
-  return describe_actor_resources(admin, {name}, std::vector{key}).map([&](auto&& described) {
+  return describe_actor_resources(admin, {name}, std::vector{key}).transform([&](auto&& described) {
     return strings::to_number<std::int64_t>(described[name][key]).value_or(0);
   });
 }
@@ -138,7 +138,7 @@ result<std::int64_t> find_incarnation(admin_client& admin, const std::string& na
 result<metadata::actor_configs> find_version_stamp(admin_client& admin, const std::string& name) {
   const std::vector keys{std::string{metadata::actor_version_key}, std::string{metadata::actor_version_time_key},
                          std::string{metadata::actor_version_principal_key}};
-  return describe_actor_resources(admin, {name}, keys).map([&](auto&& described) { return described[name]; });
+  return describe_actor_resources(admin, {name}, keys).transform([&](auto&& described) { return described[name]; });
 }
 
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name) {
@@ -158,7 +158,7 @@ result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, cons
 }
 
 result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic) {
-  return list_actors(admin).map([&](const actors_by_name& actors) {
+  return list_actors(admin).transform([&](const actors_by_name& actors) {
     std::vector<std::string> names;
     for (const auto& [name, actor] : actors)
       if (has_state_by_partition(actor, topic, [&](const auto& log) { return admin.describe_topic(log).has_value(); }))

@@ -16,7 +16,7 @@ std::int64_t wall_ms_of(const admin_client& admin) {
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name) {
   auto placed = find_actor(admin, name);
   if (placed || placed.error() != errc::not_found)
-    return placed.map([](const metadata::actor_definition& actor) { return recovery_target{actor}; });
+    return placed.transform([](const metadata::actor_definition& actor) { return recovery_target{actor}; });
   auto committed = admin.committed_offsets(name);
   if (!committed || committed->empty())
     return fail(std::move(placed));
@@ -28,7 +28,7 @@ result<recovery_target> find_recovery_target(admin_client& admin, const std::str
 }
 
 result<std::optional<offset>> end_of_gap(admin_client& admin, const client::named_partition& input, offset next) {
-  return admin.list_offsets(input.topic, admin_client::earliest).map([&](const auto& starts) {
+  return admin.list_offsets(input.topic, admin_client::earliest).transform([&](const auto& starts) {
     const auto start = starts.find(input.partition);
     return start != starts.end() && start->second > next ? std::optional{start->second} : std::nullopt;
   });
@@ -84,7 +84,7 @@ result<std::set<worker::record_id>> failing_records(admin_client& admin, const r
         found.insert(*status.blocked_at);
   if (!found.empty())
     return found;
-  return fetch_group_commits(admin, target.actor.name, false).map([&](const client::offset_map& commits) {
+  return fetch_group_commits(admin, target.actor.name, false).transform([&](const client::offset_map& commits) {
     for (const auto& [input, position] : commits) {
       auto mark = worker::parse_input_mark(position.metadata);
       if (const auto suspect = std::max(mark.suspect, mark.trying))
@@ -148,14 +148,15 @@ result<void> while_stopped(admin_client& admin, const std::string& name, const s
 }
 
 result<admin_client::new_topic> settings_of_topic(admin_client& admin, const admin_client::topic_info& topic) {
-  return admin.describe_configs({.name = topic.name}).map([&](const std::vector<admin_client::config_entry>& configs) {
-    admin_client::new_topic copy{topic.name, static_cast<std::int32_t>(topic.partitions.size()),
-                                 static_cast<std::int16_t>(topic.partitions.at(0).replicas.size())};
-    for (const auto& one : configs)
-      if (one.source == admin_client::config_source::topic && one.value)
-        copy.configs[one.name] = *one.value;
-    return copy;
-  });
+  return admin.describe_configs({.name = topic.name})
+      .transform([&](const std::vector<admin_client::config_entry>& configs) {
+        admin_client::new_topic copy{topic.name, static_cast<std::int32_t>(topic.partitions.size()),
+                                     static_cast<std::int16_t>(topic.partitions.at(0).replicas.size())};
+        for (const auto& one : configs)
+          if (one.source == admin_client::config_source::topic && one.value)
+            copy.configs[one.name] = *one.value;
+        return copy;
+      });
 }
 
 result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, const std::string& name,
@@ -170,7 +171,7 @@ result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, cons
   if (filter.topic && std::ranges::count(target->actor.inputs, *filter.topic) == 0)
     return fail(errc::not_found, "topic '" + *filter.topic + "' is not an input of '" + name + "'");
   if (filter.offset)
-    return named_record(admin, target->actor, filter).map([](const auto& one) { return std::vector{one}; });
+    return named_record(admin, target->actor, filter).transform([](const auto& one) { return std::vector{one}; });
   auto failing = failing_records(admin, *target);
   if (!failing)
     return fail(std::move(failing));
@@ -201,7 +202,7 @@ result<void> skip_records(admin_client& admin, const std::string& name, const st
       auto& position = commits->try_emplace(input, placeholder).first->second;
       const auto gap_end = end_of_gap(admin, input, offset{record.offset});
       if (!gap_end)
-        return tl::unexpected<error>(gap_end.error());
+        return std::unexpected<error>(gap_end.error());
       if (*gap_end && **gap_end > position.next) {
         move_past_gap(position, **gap_end);
         changed[input] = position;

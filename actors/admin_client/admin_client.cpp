@@ -22,7 +22,7 @@ std::string kafka_error_text(std::int16_t code, const std::optional<std::string>
 result<void> kafka_result(std::int16_t code, const std::optional<std::string>& message) {
   if (code == 0)
     return {};
-  return tl::unexpected<error>{client::broker_error(code, message)};
+  return std::unexpected<error>{client::broker_error(code, message)};
 }
 
 std::int32_t admin_client_options::wire_timeout_ms() const {

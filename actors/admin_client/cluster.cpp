@@ -36,11 +36,11 @@ result<admin_client::cluster_info> admin_client::describe_cluster() {
     info.brokers.push_back({broker.broker_id, broker.host, broker.port, broker.rack, broker.is_fenced,
                             broker.sickness_cause, broker.sickness});
   std::ranges::sort(info.brokers, {}, &broker_info::id);
-  return kafka_result(response->error_code, response->error_message).map([&] { return std::move(info); });
+  return kafka_result(response->error_code, response->error_message).transform([&] { return std::move(info); });
 }
 
 result<admin_client::broker_ids> admin_client::live_brokers() {
-  return admin_routing{*this}.broker_metadata().map([](const wire::metadata_response& response) {
+  return admin_routing{*this}.broker_metadata().transform([](const wire::metadata_response& response) {
     broker_ids ids;
     for (const auto& broker : response.brokers)
       ids.push_back(broker.node_id);
@@ -60,7 +60,7 @@ result<admin_client::quorum_info> admin_client::describe_quorum() {
   if (response->topics.empty())
     return fail(errc::malformed, "the DescribeQuorum response is empty");
   const auto& partitions = response->topics.front().partitions;
-  return only_entry_error(partitions).map([&] {
+  return only_entry_error(partitions).transform([&] {
     const auto& log = partitions.front();
     auto now = cluster_->clock ? cluster_->clock->wall() : system_clock{}.wall();
     return quorum_info{log.leader_id, log.leader_epoch, log.high_watermark, to_quorum_members(log.current_voters, now),
@@ -80,9 +80,9 @@ result<std::vector<admin_client::log_directory>> admin_client::describe_log_dire
         if (!partition.is_future_key)
           all.back().replica_bytes[topic.name][partition_id{partition.partition_index}] = partition.partition_size;
   }
-  return kafka_result(response->error_code).map_error(naming_permission(wire::api_key::describe_log_dirs)).map([&] {
-    return std::move(all);
-  });
+  return kafka_result(response->error_code)
+      .transform_error(naming_permission(wire::api_key::describe_log_dirs))
+      .transform([&] { return std::move(all); });
 }
 
 result<admin_client::reassignments> admin_client::list_reassignments() {
@@ -97,7 +97,7 @@ result<admin_client::reassignments> admin_client::list_reassignments() {
     return retriable_result(response.error_code, response.error_message);
   };
   wire::list_partition_reassignments_request request{options_.wire_timeout_ms(), std::nullopt};
-  return admin_routing{*this}.to_controller<wire::list_partition_reassignments_response>(request, take).map([&] {
+  return admin_routing{*this}.to_controller<wire::list_partition_reassignments_response>(request, take).transform([&] {
     return std::move(found);
   });
 }
@@ -138,7 +138,7 @@ result<admin_client::outcomes> admin_client::elect_leaders(const partitions_by_t
       for (const auto& one : topic.partitions)
         all.push_back(make_outcome(topic.topic, one.error_code, one.error_message, one.partition_id));
   });
-  return elected.map_error(naming_permission(wire::api_key::elect_leaders));
+  return elected.transform_error(naming_permission(wire::api_key::elect_leaders));
 }
 
 } // namespace troupe

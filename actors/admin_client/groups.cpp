@@ -27,7 +27,7 @@ result<void> call_group(admin_client& admin, const std::string& group, const Req
                         wire::api_version max_version = INT16_MAX) {
   return admin_routing{admin}
       .to_coordinator<Response>(coordinator_type::group, group, request, take, max_version)
-      .map([](std::int32_t) {});
+      .transform([](std::int32_t) {});
 }
 
 /// The coordinator would change the other partitions, and its error is retriable, so it would only come at the timeout.
@@ -151,9 +151,9 @@ result<std::vector<admin_client::group_listing>> admin_client::list_groups() {
                                group.group_type.empty() ? "classic" : group.group_type};
     return {};
   };
-  return admin_routing{*this}.to_all_brokers<wire::list_groups_response>(wire::list_groups_request{}, take).map([&] {
-    return sorted_values(std::move(found));
-  });
+  return admin_routing{*this}
+      .to_all_brokers<wire::list_groups_response>(wire::list_groups_request{}, take)
+      .transform([&] { return sorted_values(std::move(found)); });
 }
 
 result<admin_client::group_info> admin_client::describe_group(const std::string& group) {
@@ -181,7 +181,7 @@ result<client::offset_map> fetch_group_commits(admin_client& admin, const std::s
     found = std::move(all.front().offsets);
     return retriable_result(all.front().first_error_code());
   };
-  return call_group<wire::offset_fetch_response>(admin, group, request, take, offsets_by_name_version).map([&] {
+  return call_group<wire::offset_fetch_response>(admin, group, request, take, offsets_by_name_version).transform([&] {
     return std::move(found);
   });
 }
@@ -228,11 +228,13 @@ result<client::offset_map> fetch_group_commits(admin_client& admin, const std::s
     found = std::move(all.front().offsets);
     return retriable_result(all.front().first_error_code());
   };
-  return call_group<wire::offset_fetch_response>(admin, group, request, take).map([&] { return std::move(found); });
+  return call_group<wire::offset_fetch_response>(admin, group, request, take).transform([&] {
+    return std::move(found);
+  });
 }
 
 result<admin_client::topic_offsets> admin_client::committed_offsets(const std::string& group) {
-  return fetch_group_commits(*this, group, false).map([](const client::offset_map& commits) {
+  return fetch_group_commits(*this, group, false).transform([](const client::offset_map& commits) {
     topic_offsets found;
     for (const auto& [input, position] : commits)
       found[input.topic][input.partition] = position.next;
@@ -281,11 +283,11 @@ result<share_progress> read_share_progress(admin_client& admin, const std::strin
     return first_partition_error(entry.topics);
   };
   const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}, true};
-  return call_group<response_type>(admin, group, request, take).map([&] { return std::move(found); });
+  return call_group<response_type>(admin, group, request, take).transform([&] { return std::move(found); });
 }
 
 result<admin_client::share_positions> admin_client::share_offsets(const std::string& group) {
-  return read_share_progress(*this, group).map([](const share_progress& progress) {
+  return read_share_progress(*this, group).transform([](const share_progress& progress) {
     share_positions found;
     for (const auto& [topic, partitions] : progress.topics)
       for (const auto& [partition, one] : partitions)
@@ -317,7 +319,7 @@ result<share_failures> count_share_failures(admin_client& admin, const std::stri
     return {};
   };
   const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}, true};
-  return call_group<response_type>(admin, group, request, take, without_lag).map([&] { return sum; });
+  return call_group<response_type>(admin, group, request, take, without_lag).transform([&] { return sum; });
 }
 
 result<void> admin_client::alter_share_offsets(const std::string& group, const topic_offsets& starts) {
@@ -342,7 +344,8 @@ result<void> admin_client::delete_share_offsets(const std::string& group, const 
   auto take = [](const wire::delete_share_group_offsets_response& response) -> result<void> {
     for (const auto& topic : response.responses)
       if (topic.error_code != 0)
-        return kafka_result(topic.error_code, topic.error_message).map_error(error_about("topic", topic.topic_name));
+        return kafka_result(topic.error_code, topic.error_message)
+            .transform_error(error_about("topic", topic.topic_name));
     return share_change_result(response);
   };
   return call_group<wire::delete_share_group_offsets_response>(*this, group, request, take);

@@ -15,7 +15,7 @@ error explain_missing_links(error problem) {
 }
 
 result<void> link_verdict(const auto& response, const std::string& permission) {
-  return kafka_result(response.error_code, response.error_message).map_error([&](error problem) {
+  return kafka_result(response.error_code, response.error_message).transform_error([&](error problem) {
     if (response.error_code == wire::number(wire::error_code::cluster_authorization_failed))
       problem.detail = "CLUSTER_AUTHORIZATION_FAILED: this needs " + permission + " on the cluster";
     else if (!response.error_message.value_or("").empty())
@@ -32,13 +32,14 @@ result<void> validate_on_all_brokers(admin_client& admin, wire::alter_link_reque
   request.validate_only = true;
   auto has_passed_elsewhere = false;
   for (auto broker : *brokers) {
-    auto response = admin.call_broker<wire::alter_link_response>(broker, request).map_error(explain_missing_links);
+    auto response =
+        admin.call_broker<wire::alter_link_response>(broker, request).transform_error(explain_missing_links);
     if (response ? response->error_code == wire::number(wire::error_code::not_controller)
                  : client::is_transient(response.error().code))
       continue;
     auto verdict = response.and_then([](const auto& given) { return link_verdict(given, "Alter"); });
     if (!verdict)
-      return has_passed_elsewhere ? verdict.map_error(error_about("broker", std::to_string(broker))) : verdict;
+      return has_passed_elsewhere ? verdict.transform_error(error_about("broker", std::to_string(broker))) : verdict;
     has_passed_elsewhere = true;
   }
   return {};
@@ -54,7 +55,8 @@ result<mirror::overview> describe_links(admin_client& admin, const wire::describ
   std::vector<std::string> unreachable;
   error last{errc::busy, "the cluster has no active broker"};
   for (auto broker : *brokers) {
-    auto response = admin.call_broker<wire::describe_links_response>(broker, request).map_error(explain_missing_links);
+    auto response =
+        admin.call_broker<wire::describe_links_response>(broker, request).transform_error(explain_missing_links);
     if (!response) {
       last = response.error();
       if (last != errc::unsupported_version)
@@ -66,7 +68,7 @@ result<mirror::overview> describe_links(admin_client& admin, const wire::describ
     }
   }
   if (responses.empty())
-    return tl::unexpected<error>{last};
+    return std::unexpected<error>{last};
   auto all = mirror::merge(responses);
   all.unreachable = std::move(unreachable);
   if (auto cluster = all.links.empty() ? admin_client::cluster_info{} : admin.describe_cluster())
@@ -100,7 +102,7 @@ result<void> alter_link(admin_client& admin, metadata::link_action action, wire:
   };
   return admin_routing{admin}
       .to_controller<wire::alter_link_response>(request, take)
-      .map_error(explain_missing_links)
+      .transform_error(explain_missing_links)
       .and_then([&] { return verdict; });
 }
 

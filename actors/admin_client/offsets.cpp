@@ -25,14 +25,14 @@ result<admin_client::partition_offsets> admin_client::list_offsets(const topic_i
         return fail(errc::malformed, "the ListOffsets response lacks partition " + std::to_string(partition));
       found[entry->first] = entry->second;
     }
-    return first_partition_error(response->topics).map_error([&](error what) {
+    return first_partition_error(response->topics).transform_error([&](error what) {
       if (what.detail == wire::name(wire::error_code::offset_not_available))
         what.detail += ": a new leader of topic '" + topic.name
                        + "' does not know the high watermark until min.insync.replicas are in sync";
       return what;
     });
   };
-  return admin_routing{*this}.to_leaders(topic, send).map([&] { return std::move(found); });
+  return admin_routing{*this}.to_leaders(topic, send).transform([&] { return std::move(found); });
 }
 
 result<admin_client::partition_offsets> admin_client::list_offsets(const std::string& topic, timestamp_ms time,
@@ -69,7 +69,7 @@ result<std::vector<admin_client::deleted_records>> admin_client::delete_records(
     all.insert(all.end(), these.begin(), these.end());
     return {};
   };
-  return admin_routing{*this}.to_leaders(topic, wanted, send).map([&] { return std::move(all); });
+  return admin_routing{*this}.to_leaders(topic, wanted, send).transform([&] { return std::move(all); });
 }
 
 } // namespace troupe

@@ -10,7 +10,7 @@ namespace {
 /// The rest of a report is useful without the controller.
 constexpr std::int32_t progress_timeout_ms = 2'000;
 
-tl::unexpected<error> lacks_balancer() {
+std::unexpected<error> lacks_balancer() {
   return fail(errc::unsupported_version, "the broker has no balancer: it is Apache Kafka");
 }
 

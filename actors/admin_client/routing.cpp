@@ -86,7 +86,7 @@ result<std::int32_t> admin_routing::find_coordinator(coordinator_type type, cons
   if (!response)
     return fail(std::move(response));
   auto id_of = [](const auto& found) {
-    return retriable_result(found.error_code, found.error_message).map([&] { return found.node_id; });
+    return retriable_result(found.error_code, found.error_message).transform([&] { return found.node_id; });
   };
   return response->coordinators.empty() ? id_of(*response) : id_of(response->coordinators.front());
 }
@@ -112,7 +112,7 @@ result<void> admin_routing::to_leaders(const admin_client::topic_info& topic, co
       if (leader < 0)
         return fail(errc::busy, topic.name + "-" + std::to_string(partitions.front()) + " has no leader");
       if (auto sent = send(leader, partitions); !sent)
-        return sent.map_error(error_about("topic", topic.name));
+        return sent.transform_error(error_about("topic", topic.name));
       for (auto partition : partitions)
         pending.erase(partition);
     }

@@ -77,7 +77,7 @@ public:
       collect(response, all);
       return unless_postponed(all);
     };
-    return to_controller<Response>(request, take).map([&] { return std::move(all); });
+    return to_controller<Response>(request, take).transform([&] { return std::move(all); });
   }
 
   /// `is_computed`: the partitions are not pinned.
@@ -93,9 +93,9 @@ public:
       return admin_.call_broker<Response>(broker, request, max_version).and_then(take);
     };
     return admin_.retry([&] { return find_coordinator(type, key).and_then(send); })
-        .map([&] { return coordinator; })
-        .map_error(naming_permission(Request::api))
-        .map_error(error_about(type == coordinator_type::group ? "group" : "transactional id", key));
+        .transform([&] { return coordinator; })
+        .transform_error(naming_permission(Request::api))
+        .transform_error(error_about(type == coordinator_type::group ? "group" : "transactional id", key));
   }
 
   /// `take(broker, response)` may see a broker more than once.
@@ -110,7 +110,7 @@ public:
           return retriable_result(response.error_code).and_then([&] { return take(broker, response); });
         });
         if (!taken)
-          return taken.map_error(error_about("broker", std::to_string(broker)));
+          return taken.transform_error(error_about("broker", std::to_string(broker)));
       }
       return {};
     });

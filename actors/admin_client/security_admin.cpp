@@ -21,7 +21,8 @@ result<Items> call_for_items(admin_client& admin, const auto& request, Items Res
   if constexpr (requires { found.front().error_code; })
     for (const auto& item : found)
       if (item.error_code != 0)
-        return fail(kafka_result(item.error_code, item.error_message).map_error(naming_permission(Response::api)));
+        return fail(
+            kafka_result(item.error_code, item.error_message).transform_error(naming_permission(Response::api)));
   return std::move(found);
 }
 
@@ -59,7 +60,7 @@ result<void> security_admin::set_password(const std::string& user, const securit
     if (auto done = call_for_items(*admin_, request, &wire::alter_user_scram_credentials_response::results); !done)
       return fail(std::move(done));
   }
-  return delete_credentials(user, mechanisms).map([](int) {});
+  return delete_credentials(user, mechanisms).transform([](int) {});
 }
 
 result<bool> security_admin::has_other_password(const std::string& user, const user_info& known,
@@ -73,7 +74,7 @@ result<bool> security_admin::has_other_password(const std::string& user, const u
   }
   return call_for_items(*admin_, wire::describe_user_scram_credentials_request{std::vector{candidate}},
                         &wire::describe_user_scram_credentials_response::results)
-      .map([](const auto& users) { return users.empty() || !users.front().keys_match; });
+      .transform([](const auto& users) { return users.empty() || !users.front().keys_match; });
 }
 
 result<int> security_admin::delete_credentials(const std::string& user, const hashes& except) const {
@@ -98,27 +99,28 @@ result<int> security_admin::delete_credentials(const std::string& user, const ha
 
 result<void> security_admin::delete_user(const std::string& user) const {
   const auto named = naming_permission(wire::api_key::alter_user_scram_credentials);
-  return delete_credentials(user, {}).map_error(named).and_then([&](int deleted) {
+  return delete_credentials(user, {}).transform_error(named).and_then([&](int deleted) {
     return deleted > 0 ? result<void>{} : fail(errc::not_found, "user '" + user + "' does not exist");
   });
 }
 
 result<std::vector<security::acl_binding>> security_admin::list_acls(const security::acl_filter& filter) const {
   wire::describe_acls_request request{security::acl_to_wire<wire::acl_filter_fields>(filter)};
-  return call_for_items(*admin_, request, &wire::describe_acls_response::resources).map([](const auto& resources) {
-    std::vector<security::acl_binding> acls;
-    for (const auto& resource : resources)
-      for (const auto& entry : resource.acls)
-        acls.push_back(security::acl_from_wire<security::acl_binding>(resource, entry));
-    return acls;
-  });
+  return call_for_items(*admin_, request, &wire::describe_acls_response::resources)
+      .transform([](const auto& resources) {
+        std::vector<security::acl_binding> acls;
+        for (const auto& resource : resources)
+          for (const auto& entry : resource.acls)
+            acls.push_back(security::acl_from_wire<security::acl_binding>(resource, entry));
+        return acls;
+      });
 }
 
 result<void> security_admin::create_acls(const std::vector<security::acl_binding>& acls) const {
   wire::create_acls_request request;
   for (const auto& acl : acls)
     request.creations.push_back(security::acl_to_wire<wire::acl_creation>(acl));
-  return call_for_items(*admin_, request, &wire::create_acls_response::results).map([](const auto&) {});
+  return call_for_items(*admin_, request, &wire::create_acls_response::results).transform([](const auto&) {});
 }
 
 result<std::vector<security::acl_binding>>
@@ -163,7 +165,7 @@ result<void> security_admin::alter_quotas(const std::vector<security::quota_reco
   request.validate_only = validate_only;
   for (auto& [entity, operations] : by_entity)
     request.entries.push_back({security::entity_to_wire(entity), std::move(operations)});
-  return call_for_items(*admin_, request, &wire::alter_client_quotas_response::entries).map([](const auto&) {});
+  return call_for_items(*admin_, request, &wire::alter_client_quotas_response::entries).transform([](const auto&) {});
 }
 
 } // namespace troupe

@@ -28,7 +28,7 @@ result<adding_replicas> list_adding_replicas(admin_client& admin) {
   for (const auto& topic : response->topics)
     for (const auto& partition : topic.partitions)
       adding[{topic.name, partition.partition_index}] = partition.adding_replicas;
-  return kafka_result(response->error_code, response->error_message).map([&] { return std::move(adding); });
+  return kafka_result(response->error_code, response->error_message).transform([&] { return std::move(adding); });
 }
 
 /// By topic; 0 means a majority. A topic that has been deleted meanwhile is left out.
@@ -126,7 +126,7 @@ result<metadata::stop_facts> collect_stop_facts(admin_client& admin) {
   metadata::stop_facts facts;
   for (auto& [id, node] : *nodes)
     facts.nodes.push_back(std::move(node));
-  return add_stop_partitions(admin, facts).map([&] { return std::move(facts); });
+  return add_stop_partitions(admin, facts).transform([&] { return std::move(facts); });
 }
 
 } // namespace troupe::admin_requests

@@ -55,7 +55,8 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
   error last{errc::busy, "the cluster has no active broker"};
   for (auto broker : *brokers) {
     auto about = "broker " + std::to_string(broker) + ": ";
-    auto response = admin.call_broker<wire::describe_tiers_response>(broker, request).map_error(explain_missing_api);
+    auto response =
+        admin.call_broker<wire::describe_tiers_response>(broker, request).transform_error(explain_missing_api);
     if (!response) {
       last = response.error();
       all.unreachable.push_back(about + last.detail);
@@ -86,7 +87,7 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
     }
   }
   if (!has_any)
-    return tl::unexpected<error>{last};
+    return std::unexpected<error>{last};
   return all;
 }
 
@@ -102,7 +103,7 @@ result<void> restore_topic(admin_client& admin, wire::restore_topic_request requ
   };
   return admin_routing{admin}
       .to_controller<wire::restore_topic_response>(request, take)
-      .map_error(explain_missing_api)
+      .transform_error(explain_missing_api)
       .and_then([&] { return verdict; });
 }
 
@@ -111,7 +112,7 @@ result<bool> has_unfinished_restore(admin_client& admin) {
       admin.call_any<wire::describe_tiers_response>(wire::describe_tiers_request{std::vector<std::string>{}});
   if (!response && response.error() == errc::unsupported_version)
     return false;
-  return response.map([](const auto& described) { return !described.restores.empty(); });
+  return response.transform([](const auto& described) { return !described.restores.empty(); });
 }
 
 result<void> alter_restore_holds(admin_client& admin, const std::string& command, const std::set<std::string>& held,

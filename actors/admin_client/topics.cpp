@@ -27,7 +27,7 @@ admin_client::topic_info to_topic_info(const wire::metadata_response::metadata_r
 result<void> all_succeeded(const admin_client::outcomes& all) {
   for (const auto& one : all)
     if (!one.ok())
-      return one.to_result().map_error(error_about("topic", one.name));
+      return one.to_result().transform_error(error_about("topic", one.name));
   return {};
 }
 
@@ -96,19 +96,20 @@ result<admin_client::topic_info> admin_routing::topic_metadata(const std::string
                   "'" + name + "' is not a valid topic name: use letters, digits, '.', '_' and '-'");
   }
   return only_entry_error(response->topics)
-      .map_error(naming_permission(wire::api_key::metadata))
-      .map([&] { return to_topic_info(response->topics.front()); })
-      .map_error(error_about("topic", name));
+      .transform_error(naming_permission(wire::api_key::metadata))
+      .transform([&] { return to_topic_info(response->topics.front()); })
+      .transform_error(error_about("topic", name));
 }
 
 result<std::vector<admin_client::topic_info>> admin_client::list_topics() {
-  return call_any<wire::metadata_response>(wire::metadata_request{}).map([](const wire::metadata_response& response) {
-    std::vector<topic_info> topics;
-    for (const auto& topic : response.topics)
-      topics.push_back(to_topic_info(topic));
-    std::ranges::sort(topics, {}, &topic_info::name);
-    return topics;
-  });
+  return call_any<wire::metadata_response>(wire::metadata_request{})
+      .transform([](const wire::metadata_response& response) {
+        std::vector<topic_info> topics;
+        for (const auto& topic : response.topics)
+          topics.push_back(to_topic_info(topic));
+        std::ranges::sort(topics, {}, &topic_info::name);
+        return topics;
+      });
 }
 
 result<admin_client::topic_info> admin_client::describe_topic(const std::string& name) {
@@ -120,7 +121,7 @@ result<admin_client::topic_info> admin_client::await_topic(const std::string& na
   auto led = retry([&]() -> result<void> {
     topic = admin_routing{*this}.topic_metadata(name, auto_create);
     if (!topic)
-      return tl::unexpected<error>{auto_create ? missing_is_transient(topic.error()) : topic.error()};
+      return std::unexpected<error>{auto_create ? missing_is_transient(topic.error()) : topic.error()};
     if (topic->partitions.empty() || std::ranges::any_of(topic->partitions, [](auto& p) { return p.leader < 0; }))
       return fail(errc::busy, "topic '" + name + "' has partitions without a leader");
     return {};
@@ -130,7 +131,7 @@ result<admin_client::topic_info> admin_client::await_topic(const std::string& na
 
 result<void> admin_client::create_topic(const new_topic& topic) {
   auto is_visible = [&] {
-    return await_topic(topic.name).map_error(missing_is_transient).map([](const topic_info&) {});
+    return await_topic(topic.name).transform_error(missing_is_transient).transform([](const topic_info&) {});
   };
   return create_topics({topic}).and_then(all_succeeded).and_then([&] { return retry(is_visible); });
 }
@@ -194,11 +195,11 @@ result<std::vector<admin_client::config_entry>> admin_client::describe_configs(c
     return only_entry_error(response.results);
   };
   return retry([&] { return call_broker<wire::describe_configs_response>(broker_for(of), request).and_then(take); })
-      .map([&] { return std::move(entries); })
-      .map_error(error_about(of.type == resource_type::topic   ? "topic"
-                             : of.type == resource_type::group ? "group"
-                                                               : "broker",
-                             of.name));
+      .transform([&] { return std::move(entries); })
+      .transform_error(error_about(of.type == resource_type::topic   ? "topic"
+                                   : of.type == resource_type::group ? "group"
+                                                                     : "broker",
+                                   of.name));
 }
 
 result<admin_client::outcome> admin_client::alter_configs(const resource& of, const config_changes& changes,
@@ -219,7 +220,7 @@ result<admin_client::outcome> admin_client::alter_configs(const resource& of, co
   auto send = [&] {
     return call_broker<wire::incremental_alter_configs_response>(broker_for(of), request).and_then(take);
   };
-  return retry(send).map([&] { return std::move(verdict); });
+  return retry(send).transform([&] { return std::move(verdict); });
 }
 
 } // namespace troupe

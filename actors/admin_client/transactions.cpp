@@ -21,7 +21,7 @@ admin_client::list_transactions(const std::vector<std::string>& states, std::int
   wire::list_transactions_request request{states, {}, min_duration_ms, std::nullopt};
   if (states.empty() && min_duration_ms >= 0) // a completed transaction keeps its start time
     request.state_filters = {"Ongoing", "PrepareCommit", "PrepareAbort"};
-  return admin_routing{*this}.to_all_brokers<wire::list_transactions_response>(request, take).map([&] {
+  return admin_routing{*this}.to_all_brokers<wire::list_transactions_response>(request, take).transform([&] {
     return sorted_values(std::move(found));
   });
 }
@@ -29,7 +29,9 @@ admin_client::list_transactions(const std::vector<std::string>& states, std::int
 result<admin_client::transaction_info> admin_client::describe_transaction(const std::string& transactional_id) {
   wire::describe_transactions_response::transaction found;
   auto take = [&](const wire::describe_transactions_response& response) {
-    return only_entry_error(response.transaction_states).map([&] { found = response.transaction_states.front(); });
+    return only_entry_error(response.transaction_states).transform([&] {
+      found = response.transaction_states.front();
+    });
   };
   auto coordinator = admin_routing{*this}.to_coordinator<wire::describe_transactions_response>(
       coordinator_type::transaction, transactional_id, wire::describe_transactions_request{{transactional_id}}, take);
@@ -55,13 +57,13 @@ result<void> admin_client::fence_producer(const std::string& transactional_id) {
   auto take = [](const wire::init_producer_id_response& response) { return retriable_result(response.error_code); };
   return admin_routing{*this}
       .to_coordinator<wire::init_producer_id_response>(coordinator_type::transaction, transactional_id, request, take)
-      .map([](std::int32_t) {});
+      .transform([](std::int32_t) {});
 }
 
 result<std::vector<admin_client::producer_info>> admin_client::describe_producers(const topic_info& topic) {
   std::vector<producer_info> found;
   auto take = [&](const wire::describe_producers_response& response) {
-    return first_partition_error(response.topics).map([&] {
+    return first_partition_error(response.topics).transform([&] {
       for (const auto& entry : response.topics)
         for (const auto& partition : entry.partitions)
           for (const auto& one : partition.active_producers)
@@ -74,9 +76,9 @@ result<std::vector<admin_client::producer_info>> admin_client::describe_producer
     wire::describe_producers_request request{{{topic.name, partitions}}};
     return call_broker<wire::describe_producers_response>(leader, request)
         .and_then(take)
-        .map_error(naming_permission(wire::api_key::describe_producers));
+        .transform_error(naming_permission(wire::api_key::describe_producers));
   };
-  return admin_routing{*this}.to_leaders(topic, send).map([&] { return std::move(found); });
+  return admin_routing{*this}.to_leaders(topic, send).transform([&] { return std::move(found); });
 }
 
 result<void> admin_client::abort_hanging_transaction(const std::string& topic, const producer_info& producer) {
@@ -84,7 +86,7 @@ result<void> admin_client::abort_hanging_transaction(const std::string& topic, c
     if (response.markers.empty())
       return fail(errc::malformed, "the WriteTxnMarkers response is empty");
     return first_partition_error(response.markers.front().topics)
-        .map_error(naming_permission(wire::api_key::write_txn_markers));
+        .transform_error(naming_permission(wire::api_key::write_txn_markers));
   };
   auto send = [&](std::int32_t leader, const std::vector<std::int32_t>& partitions) {
     wire::write_txn_markers_request request;

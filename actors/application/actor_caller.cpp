@@ -99,7 +99,7 @@ public:
     return {
         [this](actor_message& message) { on_message(std::move(message)); },
         [this](actor_query& query) { on_query(std::move(query)); },
-        [this](const client::delivery_report& report) { writer_.on_report(report); },
+        [this](const client::delivery_report& report) { std::ignore = writer_.on_report(report); },
         [this](worker::finish_work) { self_->quit(); },
     };
   }
@@ -330,7 +330,7 @@ private:
       return {};
     // The input's max.message.bytes decides how large a message may be.
     const auto options = worker::output_writer::suitable({.max_request_size_bytes = limits::large_batch_max_bytes});
-    return client::spawn_producer(self_->system(), cluster_, options).map([this](const auto& spawned) {
+    return client::spawn_producer(self_->system(), cluster_, options).transform([this](const auto& spawned) {
       producer_ = spawned;
       self_->link_to(producer_);
     });

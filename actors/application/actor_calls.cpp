@@ -147,7 +147,9 @@ result<std::optional<std::string>> actor_calls::get_encoded(std::string_view act
   if (!found->rows.empty())
     return std::string{found->rows.front().value.view()};
   const auto is_known = std::ranges::count(found->stores, options.store) > 0;
-  return (is_known ? result<void>{} : check_store(actor, options)).map([] { return std::optional<std::string>{}; });
+  return (is_known ? result<void>{} : check_store(actor, options)).transform([] {
+    return std::optional<std::string>{};
+  });
 }
 
 result<std::vector<std::string>> actor_calls::stores(std::string_view actor, const read_options& options) const {
@@ -206,7 +208,7 @@ result<actor_calls::encoded_rows> actor_calls::scan_encoded(std::string_view act
                        [order](const auto& a, const auto& b) { return is_before(order, a.first, b.first); });
     rows.resize(std::min(rows.size(), options.limit));
   }
-  return (rows.empty() ? check_store(actor, options) : result<void>{}).map([&] { return std::move(rows); });
+  return (rows.empty() ? check_store(actor, options) : result<void>{}).transform([&] { return std::move(rows); });
 }
 
 caf::actor actor_calls::entity(std::string_view actor, std::string_view key, const ask_options& options) const {

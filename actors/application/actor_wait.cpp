@@ -52,7 +52,7 @@ public:
       }
       if (stages && awaits_newer_record_ && observe_.awaits_newer_record)
         observe_.awaits_newer_record(actor_.name);
-      return stages.map([](const auto&) {});
+      return stages.transform([](const auto&) {});
     });
   }
 
@@ -78,7 +78,7 @@ private:
         current ? current->paused : current.error() == errc::not_found)
       return current ? "it is paused until `troupe actor resume " + actor_.name + "`" : "it was deleted";
     for (const auto& node : admin_requests::list_workers(admin_)
-                                .map(worker::with_record_text)
+                                .transform(worker::with_record_text)
                                 .value_or(std::vector<worker::node_report>{}))
       for (const auto& one : node.instances)
         if (one.actor == actor_.name
@@ -99,7 +99,7 @@ private:
     if (!*has_replay_topic_)
       return {};
     client::partition_set partitions;
-    return list_ends(topic, partitions, listed).map([&] {
+    return list_ends(topic, partitions, listed).transform([&] {
       std::ranges::copy_if(partitions, std::inserter(view.inputs, view.inputs.end()),
                            [&](const auto& one) { return listed.ends[one] > offset{0}; });
     });
@@ -120,8 +120,8 @@ private:
           ends[*partitions.insert({topic, partition}).first] = end;
       };
     };
-    return admin_.list_offsets(topic, admin_client::latest).map(add_to(listed.ends)).and_then([&] {
-      return admin_.list_offsets(topic, admin_client::latest, true).map(add_to(listed.stable_ends));
+    return admin_.list_offsets(topic, admin_client::latest).transform(add_to(listed.ends)).and_then([&] {
+      return admin_.list_offsets(topic, admin_client::latest, true).transform(add_to(listed.stable_ends));
     });
   }
 
@@ -239,7 +239,8 @@ result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<s
   if (!actors)
     return fail(std::move(actors));
   for (const auto& name : names)
-    if (auto found = admin_requests::find_actor(admin, name).map([&](const auto& actor) { (*actors)[name] = actor; });
+    if (auto found =
+            admin_requests::find_actor(admin, name).transform([&](const auto& actor) { (*actors)[name] = actor; });
         !found)
       return fail(std::move(found));
   if (names.empty())

@@ -43,7 +43,7 @@ result<void> close_windows(admin_client& admin, const std::string& name, std::in
 }
 
 result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
-  return fetch_group_commits(admin, name, false).map([](const client::offset_map& commits) {
+  return fetch_group_commits(admin, name, false).transform([](const client::offset_map& commits) {
     return std::ranges::any_of(commits, [](const auto& one) {
       return worker::parse_input_mark(one.second.metadata).time.close_request.has_value();
     });

@@ -202,7 +202,7 @@ result<void> read_committed_records(const admin_client& admin, const client::nam
         visit(record);
     return true;
   };
-  return visit_committed_batches(admin, partition, from, end, visit_batch).map([](offset) {});
+  return visit_committed_batches(admin, partition, from, end, visit_batch).transform([](offset) {});
 }
 
 result<batch_chunk> read_committed_chunk(const admin_client& admin, const client::named_partition& partition,
@@ -213,7 +213,7 @@ result<batch_chunk> read_committed_chunk(const admin_client& admin, const client
     size_bytes += batches.emplace_back(batch).size_bytes();
     return size_bytes < max_bytes && batch.next_offset() < end;
   };
-  return visit_committed_batches(admin, partition, from, end, keep).map([&](offset next) {
+  return visit_committed_batches(admin, partition, from, end, keep).transform([&](offset next) {
     return batch_chunk{std::move(batches), next};
   });
 }

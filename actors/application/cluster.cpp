@@ -46,7 +46,7 @@ result<actor_definition> definition_of(const queue_subscription& what) {
   all.add(in_range("max_attempts", what.max_attempts, what.max_attempts == 0 ? 0 : 2, INT16_MAX));
   all.add(in_range("retry_for_ms", what.retry_for_ms, 1, INT64_MAX));
   all.add(in_range("handler_timeout_ms", what.handler_timeout_ms, 1, INT32_MAX));
-  return all.outcome().map([&] {
+  return all.outcome().transform([&] {
     actor_definition definition{.name = what.group,
                                 .inputs = what.topics,
                                 .max_restarts = what.max_restarts,
@@ -87,14 +87,14 @@ struct detail::job_state {
   };
 
   explicit job_state(std::shared_ptr<const cluster_access> target) : access(std::move(target)) {}
-  ~job_state() { stop(); }
+  ~job_state() { std::ignore = stop(); }
 
   /// Keeps the first error.
   std::function<void(const error&)> error_sink() const {
     return [shared = end](const error& why) {
       shared->update([&](ending& now) {
         if (now.outcome)
-          now.outcome = tl::unexpected{why};
+          now.outcome = std::unexpected{why};
       });
     };
   }
@@ -199,7 +199,7 @@ job cluster::work(queue_subscription what, handler_type handler) const {
   auto state = std::make_shared<detail::job_state>(access_);
   if (what.from_beginning)
     what.group_configs.emplace(metadata::share_offset_reset_config, "earliest");
-  state->watch(is_valid_.and_then([&] { return definition_of(what); }).map([&](const actor_definition& valid) {
+  state->watch(is_valid_.and_then([&] { return definition_of(what); }).transform([&](const actor_definition& valid) {
     auto settings = state->settings_for(valid, std::move(handler), schemas_);
     settings.stop_timeout_ms = workers_stop_timeout_ms;
     settings.is_local = true;
@@ -219,7 +219,7 @@ job cluster::run(actor_definition definition, handler_type handler) const {
     checked = fail(errc::invalid_config, "store and standbys need an [[actor]], which runs on the cluster's nodes");
   if (checked && checked->wait_for_upstream)
     checked = fail(errc::invalid_config, "wait_for_upstream needs an [[actor]], which runs on the cluster's nodes");
-  state->watch(checked.map([&](const actor_definition& valid) {
+  state->watch(checked.transform([&](const actor_definition& valid) {
     return worker::spawn_placed_actor(state->settings_for(valid, std::move(handler), schemas_), state->error_sink());
   }));
   return job{state};

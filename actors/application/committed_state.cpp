@@ -42,7 +42,7 @@ result<optional_topic> topic_if_any(admin_client& admin, const std::string& name
   auto topic = admin.describe_topic(name);
   if (!topic && topic.error() == errc::not_found)
     return std::nullopt;
-  return topic.map([](const auto& found) { return optional_topic{found}; });
+  return topic.transform([](const auto& found) { return optional_topic{found}; });
 }
 
 std::int32_t partitions_of(const optional_topic& topic) {
@@ -52,7 +52,7 @@ std::int32_t partitions_of(const optional_topic& topic) {
 result<metadata::metadata_level> metadata_level_of(admin_client& admin) {
   return admin
       .call_broker<wire::api_versions_response>(admin_client::any_broker, wire::api_versions_request{"troupe", "1"})
-      .map([](const wire::api_versions_response& versions) {
+      .transform([](const wire::api_versions_response& versions) {
         for (const auto& feature : versions.finalized_features)
           if (feature.name == metadata::metadata_version_feature)
             return metadata::metadata_level{feature.max_version_level};
@@ -61,7 +61,7 @@ result<metadata::metadata_level> metadata_level_of(admin_client& admin) {
 }
 
 result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level) {
-  return metadata_level_of(admin).map([level](metadata::metadata_level found) { return found >= level; });
+  return metadata_level_of(admin).transform([level](metadata::metadata_level found) { return found >= level; });
 }
 
 result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds) {
@@ -77,16 +77,17 @@ result<void> await_condition(admin_client& admin, const std::string& what, const
 
 result<admin_client::partition_offsets> settled_ends(admin_client& admin, const std::string& topic) {
   admin_client::partition_offsets ends;
-  return await_condition(admin, "no transaction is open in topic '" + topic + "'",
-                         [&] {
-                           return admin.list_offsets(topic, admin_client::latest).and_then([&](const auto& written) {
-                             ends = written;
-                             return admin.list_offsets(topic, admin_client::latest, true).map([&](const auto& stable) {
-                               return stable == ends;
-                             });
-                           });
-                         })
-      .map([&] { return ends; });
+  return await_condition(
+             admin, "no transaction is open in topic '" + topic + "'",
+             [&] {
+               return admin.list_offsets(topic, admin_client::latest).and_then([&](const auto& written) {
+                 ends = written;
+                 return admin.list_offsets(topic, admin_client::latest, true).transform([&](const auto& stable) {
+                   return stable == ends;
+                 });
+               });
+             })
+      .transform([&] { return ends; });
 }
 
 std::string move_transaction(const std::string& actor) { return actor + "-move"; }
@@ -107,7 +108,7 @@ result<committed_state> read_committed_state(admin_client& admin, const std::str
   committed_state state{std::move(*commits), std::move(*changelog)};
   if (worker::has_lost_changelog(state.changelog ? state.changelog->id : topic_id{}, state.commits))
     return fail(errc::not_found, "its state is lost, because its changelog was deleted");
-  return (state.changelog ? read_changelog(admin, state, is_stopped, keeps) : result<void>{}).map([&] {
+  return (state.changelog ? read_changelog(admin, state, is_stopped, keeps) : result<void>{}).transform([&] {
     return std::move(state);
   });
 }

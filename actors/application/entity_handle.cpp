@@ -34,7 +34,7 @@ public:
         },
         [this](caf::get_atom) {
           auto done = [answer = promise()](const result<wire::read_actor_response>& response) {
-            answer(response.map(
+            answer(response.transform(
                 [](auto& found) { return std::string{found.rows.empty() ? "" : found.rows[0].value.view()}; }));
           };
           self_->send(settings_.caller,

@@ -56,8 +56,8 @@ void add_cancellation(const listed_call& call, std::vector<client::new_record>& 
 
 result<std::vector<listed_call>> list_calls(admin_client& admin, const std::string& actor, const call_filter& filter) {
   if (auto target = admin_requests::find_recovery_target(admin, actor); !target || target->actor.is_queue())
-    return target.map([](const auto&) { return std::vector<listed_call>{}; });
-  return read_call_rows(admin, actor, false).map([&](const committed_state& state) {
+    return target.transform([](const auto&) { return std::vector<listed_call>{}; });
+  return read_call_rows(admin, actor, false).transform([&](const committed_state& state) {
     return calls_in(state, [&](const listed_call& call) {
       return filter.id.value_or(call.id) == call.id && filter.key.value_or(call.key) == call.key
              && filter.task.value_or(call.row.task) == call.row.task;
@@ -87,7 +87,7 @@ result<std::vector<listed_call>> cancel_calls(admin_client& admin, const std::st
       add_cancellation(call, write.records[state->changelog->name]);
     return write_atomically(admin, std::move(write));
   };
-  return admin_requests::while_stopped(admin, actor, cancel).map([&] { return std::move(calls); });
+  return admin_requests::while_stopped(admin, actor, cancel).transform([&] { return std::move(calls); });
 }
 
 } // namespace troupe::application_support

@@ -67,7 +67,7 @@ public:
           caf::anon_send(settings_.target, client::flush_producer{});
         },
         [this](const client::delivery_report& report) {
-          writer_.on_report(report);
+          std::ignore = writer_.on_report(report); // each record's observer gets its error
           take();
         },
     };
@@ -98,7 +98,7 @@ private:
       if (at != no_offset)
         at = at + static_cast<std::int64_t>(one->first - delivery.first_id);
       try {
-        one->second(outcome.map([&] { return record_position{delivery.partition.value(), at.value()}; }));
+        one->second(outcome.transform([&] { return record_position{delivery.partition.value(), at.value()}; }));
       } catch (const std::exception& thrown) {
         spdlog::error("producer: a delivery callback threw an exception: {}", thrown.what());
       }
@@ -178,10 +178,10 @@ void producer::send(std::string_view topic, const outgoing_message& what, callba
 void producer::report_unsent(const error& why, const callback& on_delivery) {
   queue_->shared.update([&](queue_contents& queue) {
     if (queue.outcome)
-      queue.outcome = tl::unexpected{why};
+      queue.outcome = std::unexpected{why};
   });
   if (on_delivery)
-    on_delivery(tl::unexpected{why});
+    on_delivery(std::unexpected{why});
 }
 
 result<void> producer::flush() {

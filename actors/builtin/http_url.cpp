@@ -71,7 +71,7 @@ result<http_url> http_url::parse(const std::string& written) {
   auto sample = written; // a field's name may have characters that a URL may not
   for (const auto& one : url.placeholders_)
     sample.replace(one.begin, one.end - one.begin, one.end - one.begin, 'x');
-  return security::comparable_url(sample).map([&](const auto&) { return std::move(url); });
+  return security::comparable_url(sample).transform([&](const auto&) { return std::move(url); });
 }
 
 bool http_url::uses_key() const {

@@ -113,7 +113,7 @@ result<bool> line_parser::read_layer(layer format, std::string_view text, json::
   object.items.clear();
   auto outcome = format(text, settings_, object);
   object.index_members();
-  return std::move(outcome).map([&] { return !object.items.empty() || format != read_csv_line; });
+  return std::move(outcome).transform([&] { return !object.items.empty() || format != read_csv_line; });
 }
 
 result<bool> line_parser::read_message(layer format, json::value& object) {

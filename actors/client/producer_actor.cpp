@@ -81,7 +81,7 @@ void producer_state::take(admitted_records& message, std::int64_t now) {
     sender.outstanding += message.what.records.size();
   }
   if (transactions_ && transactions_->core().refusal().code != errc::none)
-    core_->send(message, now, wall(), tl::unexpected{transactions_->core().refusal()});
+    core_->send(message, now, wall(), std::unexpected{transactions_->core().refusal()});
   else
     core_->send(message, now, wall(), topics_->index_of(message.what.topic, now));
 }

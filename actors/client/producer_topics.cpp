@@ -29,7 +29,7 @@ result<topic_index> producer_topics::index_of(const std::string& name, std::int6
   if (auto known = indexes_.find(name); known != indexes_.end())
     return known->second;
   if (auto wrong = metadata::check_topic_name(name); wrong.code != errc::none)
-    return tl::unexpected{wrong};
+    return std::unexpected{wrong};
   if (indexes_.size() >= topics_max)
     return fail(errc::invalid_argument, "a producer writes to at most " + std::to_string(topics_max) + " topics");
   auto index = indexes_[name] = core_.add_topic(name);

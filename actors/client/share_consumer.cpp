@@ -164,7 +164,7 @@ result<share_consumer_actor> spawn_share_consumer(caf::actor_system& system, con
                                                   share_options options, const share_worker& worker) {
   if (!worker)
     return fail(errc::invalid_argument, "worker: must not be null");
-  return check(options).map([&]() -> share_consumer_actor {
+  return check(options).transform([&]() -> share_consumer_actor {
     return system.spawn([=](share_internal::stateful_pointer<share_consumer_state> self) {
       return self->state.start(cluster, options, worker);
     });

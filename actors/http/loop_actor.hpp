@@ -38,7 +38,7 @@ caf::actor spawn_on_loop(caf::actor_system& system, const char* name, const loop
 /// Starts the thread `name`-0, which ends when its loop is no longer held. Errors: io_error.
 inline result<loop_ptr> start_loop(caf::actor_system& system, std::string name) {
   loop_threads pool{system, std::move(name)};
-  return pool.resize(1).map([&] { return pool.assign(); });
+  return pool.resize(1).transform([&] { return pool.assign(); });
 }
 
 } // namespace troupe::http

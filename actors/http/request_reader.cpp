@@ -16,8 +16,8 @@ namespace beast = boost::beast::http;
 
 std::string_view to_std(boost::beast::string_view text) { return {text.data(), text.size()}; }
 
-tl::unexpected<request_error> refused(unsigned status, std::string why) {
-  return tl::unexpected<request_error>{request_error{status, std::move(why)}};
+std::unexpected<request_error> refused(unsigned status, std::string why) {
+  return std::unexpected<request_error>{request_error{status, std::move(why)}};
 }
 
 /// Whether the header at the start of `input`, which may be incomplete, is within the limits.

@@ -21,7 +21,7 @@ struct request_head {
 
 /// Nothing: more input is needed. After an error, the reader is of no further use.
 template <class T>
-using read_result = tl::expected<std::optional<T>, request_error>;
+using read_result = std::expected<std::optional<T>, request_error>;
 
 /// Both functions remove what they have read from the front of `input`.
 class request_reader {

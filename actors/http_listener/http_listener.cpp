@@ -276,7 +276,7 @@ public:
     return server_.handlers([this] { tick(); })
         .or_else([this](received_request& received) { on_request(std::move(received)); },
                  [this](consumed& message) { on_consumed(message); },
-                 [this](const client::delivery_report& report) { context_.writer.on_report(report); },
+                 [this](const client::delivery_report& report) { std::ignore = context_.writer.on_report(report); },
                  [this](const metadata_update& update) { on_metadata(update.image); },
                  [this](open_listener) { return open(); }, [this](drain_listener) { drain(); });
   }
@@ -447,7 +447,7 @@ void listener_metrics::collect(metrics::sink& to) const {
 }
 
 result<caf::actor> spawn_http_listener(caf::actor_system& system, const listener_settings& settings) {
-  return http::start_loop(system, "web").map([&](const loop_ptr& loop) {
+  return http::start_loop(system, "web").transform([&](const loop_ptr& loop) {
     return http::spawn_on_loop<listener_state>(system, "http_listener", loop, settings);
   });
 }

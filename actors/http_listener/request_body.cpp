@@ -111,7 +111,7 @@ public:
     return at_ == text_.size();
   }
 
-  tl::unexpected<error> expected(const std::string& what) {
+  std::unexpected<error> expected(const std::string& what) {
     const auto place = is_at_end() ? " at its end" : " at byte " + std::to_string(at_);
     return fail(errc::malformed, "expected " + what + place);
   }
@@ -166,9 +166,8 @@ private:
 
 result<std::string> gunzip(std::string_view body, std::size_t max_bytes) {
   record::decompression_budget budget{max_bytes, max_bytes};
-  return record::decompress(record::compression::gzip, body, budget).map([](const record::growing_buffer& content) {
-    return std::string{content.view()};
-  });
+  return record::decompress(record::compression::gzip, body, budget)
+      .transform([](const record::growing_buffer& content) { return std::string{content.view()}; });
 }
 
 std::vector<std::string_view> record_lines(std::string_view body, std::size_t max) {

@@ -11,15 +11,15 @@ std::size_t size_class_of(std::size_t size_bytes) { return size_bytes > 64 * lim
 
 } // namespace
 
-tl::expected<std::shared_ptr<void>, http::http_response> waiting_requests::admit(const std::string& target,
-                                                                                 std::size_t size_bytes) {
+std::expected<std::shared_ptr<void>, http::http_response> waiting_requests::admit(const std::string& target,
+                                                                                  std::size_t size_bytes) {
   const auto size_class = size_class_of(size_bytes);
   const std::lock_guard lock{mutex_};
   if (total_.pools[size_class].counted_bytes() >= limit_bytes_)
-    return tl::unexpected{admin::refusal(503, "the listener's memory for waiting requests is used up; retry later")};
+    return std::unexpected{admin::refusal(503, "the listener's memory for waiting requests is used up; retry later")};
   auto& own = by_target_[target];
   if (own.requests >= per_target_max || own.pools[size_class].counted_bytes() >= limit_bytes_ / 2)
-    return tl::unexpected{
+    return std::unexpected{
         admin::refusal(429, std::to_string(own.requests) + " requests are waiting for " + target + "; retry later")};
   for (auto* one : {&own, &total_}) {
     ++one->requests;

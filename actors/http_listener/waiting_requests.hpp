@@ -22,7 +22,7 @@ public:
   explicit waiting_requests(std::size_t limit_bytes) : limit_bytes_(limit_bytes) {}
 
   /// A ticket, which holds the place until it is destroyed, or else a response with the status 429 or 503.
-  tl::expected<std::shared_ptr<void>, http::http_response> admit(const std::string& target, std::size_t size_bytes);
+  std::expected<std::shared_ptr<void>, http::http_response> admit(const std::string& target, std::size_t size_bytes);
   std::size_t size() const;
   std::size_t used_bytes() const;
 

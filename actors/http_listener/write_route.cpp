@@ -111,8 +111,8 @@ struct record_plan {
   std::optional<schema_client::field_path> key_field{};
 };
 
-tl::unexpected<http::http_response> bad_write(unsigned status, const std::string& why) {
-  return tl::unexpected{admin::refusal(status, why)};
+std::unexpected<http::http_response> bad_write(unsigned status, const std::string& why) {
+  return std::unexpected{admin::refusal(status, why)};
 }
 
 /// Nothing for an unknown value of `split`.
@@ -129,7 +129,7 @@ std::optional<body_format> format_of(const http::http_request& request) {
   return has_lines ? body_format::lines : body_format::whole;
 }
 
-tl::expected<record_plan, http::http_response> plan_of(const route_call& call) {
+std::expected<record_plan, http::http_response> plan_of(const route_call& call) {
   const auto& body = call.request.body;
   const auto format = format_of(call.request);
   if (!format)

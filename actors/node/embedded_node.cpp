@@ -102,7 +102,7 @@ public:
 
   ~parts() {
     if (life_)
-      stop(std::chrono::milliseconds{node_.shutdown_timeout_ms});
+      std::ignore = stop(std::chrono::milliseconds{node_.shutdown_timeout_ms});
   }
 
   result<void> start(std::chrono::milliseconds deadline) {
@@ -126,7 +126,7 @@ public:
     if (life_->ready.wait_for(deadline) == std::future_status::ready)
       ready = life_->ready.get();
     if (!ready)
-      leave(end_at_once_time);
+      std::ignore = leave(end_at_once_time);
     return ready;
   }
 

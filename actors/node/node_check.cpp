@@ -31,7 +31,7 @@ result<void> check_node_credentials(config::node_options options) {
     options.sasl_enabled_mechanisms = config::node_options{}.sasl_enabled_mechanisms;
   }
   const system_clock clock;
-  return security::node_security::create(options, clock).map([](const auto&) {});
+  return security::node_security::create(options, clock).transform([](const auto&) {});
 }
 
 std::vector<std::string> certificate_warnings(const config::node_options& options) {

@@ -177,7 +177,7 @@ monitoring::checked_clock& new_checked_clock(const clock_port& machine) {
 result<void> open_security(const config::node_options& options, node_ports& ports) {
   if (ports.security)
     return {};
-  return security::node_security::create(options, *ports.clock, ports.declared_acls).map([&](auto made) {
+  return security::node_security::create(options, *ports.clock, ports.declared_acls).transform([&](auto made) {
     ports.security = std::move(made);
   });
 }

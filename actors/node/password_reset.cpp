@@ -79,7 +79,7 @@ net::unique_socket open_reset_directory(const std::string& path) {
 }
 
 /// Called with errno set.
-tl::unexpected<error> reset_access_error(const std::string& path) {
+std::unexpected<error> reset_access_error(const std::string& path) {
   const auto cause = errno;
   if (cause == ENOENT)
     return fail(errc::not_found, path + " holds no node's data: name the file or the --data of a node on this machine");

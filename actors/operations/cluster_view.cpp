@@ -16,7 +16,7 @@ broker_row* find_broker(cluster_view& view, std::int32_t id) {
 }
 
 result<void> take_brokers(admin_client& client, cluster_view& into) {
-  return client.describe_cluster().map([&](const admin_client::cluster_info& cluster) {
+  return client.describe_cluster().transform([&](const admin_client::cluster_info& cluster) {
     into.cluster_id = cluster.id;
     into.controller = cluster.controller;
     for (auto& broker : cluster.brokers)

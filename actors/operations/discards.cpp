@@ -155,7 +155,7 @@ result<discard_list> describe_expiry(admin_client& admin, const admin_client::to
   const auto at_once = tally_records(admin, topic, without_newer);
   const auto later = at_once ? tally_records(admin, topic, *first_kept) : at_once;
   if (!later)
-    return tl::unexpected{later.error()};
+    return std::unexpected{later.error()};
   discard_list warnings;
   if (at_once->records > 0)
     warnings.push_back("Topic '" + topic.name + "' loses " + at_once->amount() + " at the next retention check."

@@ -40,7 +40,7 @@ result<admin_requests::offsets_by_partition> target_offsets(admin_client& admin,
 result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group) {
   if (!group.is_share())
     return admin.committed_offsets(group.name);
-  return admin.share_offsets(group.name).map([](const admin_client::share_positions& positions) {
+  return admin.share_offsets(group.name).transform([](const admin_client::share_positions& positions) {
     admin_client::topic_offsets starts;
     for (const auto& [topic, partitions] : positions)
       for (const auto& [partition, position] : partitions)

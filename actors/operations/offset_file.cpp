@@ -123,7 +123,7 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
     if (!row || (!added && header))
       break;
   }
-  return status.map([&] { return std::move(offsets); });
+  return status.transform([&] { return std::move(offsets); });
 }
 
 } // namespace troupe::operations

@@ -34,7 +34,7 @@ result<std::int32_t> operations_in(const std::vector<Entry>& entries, std::int32
 result<std::int32_t> cluster_operations(admin_client& admin) {
   return admin.call_any<wire::describe_cluster_response>(wire::describe_cluster_request{true})
       .and_then([](const auto& found) {
-        return kafka_result(found.error_code, found.error_message).map([&] {
+        return kafka_result(found.error_code, found.error_message).transform([&] {
           return found.cluster_authorized_operations;
         });
       });
@@ -55,13 +55,14 @@ result<std::int32_t> allowed_operations(admin_client& admin, acl_resource resour
   }
   // No request reports them for a transactional id. An EndTxn of a producer that cannot exist fails without effect.
   if (resource == acl_resource::transactional_id)
-    return admin.call_any<wire::end_txn_response>(wire::end_txn_request{name, INT64_MAX}).map([](const auto& ended) {
-      return ended.error_code == wire::number(wire::error_code::transactional_id_authorization_failed) ? 0 : -1;
-    });
+    return admin.call_any<wire::end_txn_response>(wire::end_txn_request{name, INT64_MAX})
+        .transform([](const auto& ended) {
+          return ended.error_code == wire::number(wire::error_code::transactional_id_authorization_failed) ? 0 : -1;
+        });
   using response = wire::describe_groups_response;
   std::int32_t allowed = 0;
   auto take = [&](const response& found) {
-    return operations_in(found.groups, &response::described_group::authorized_operations).map([&](auto all) {
+    return operations_in(found.groups, &response::described_group::authorized_operations).transform([&](auto all) {
       allowed = all;
     });
   };

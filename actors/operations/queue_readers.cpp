@@ -12,11 +12,11 @@ result<bool> group_reads(admin_client& admin, const admin_client::group_listing&
     return std::ranges::any_of(topics, [&](const auto& topic) { return by_topic.contains(topic); });
   };
   if (group.is_share())
-    return admin.share_offsets(group.name).map(has_topic);
-  auto has_offsets = admin.committed_offsets(group.name).map(has_topic);
+    return admin.share_offsets(group.name).transform(has_topic);
+  auto has_offsets = admin.committed_offsets(group.name).transform(has_topic);
   if (!has_offsets || *has_offsets)
     return has_offsets;
-  return admin.describe_group(group.name).map([&](const auto& info) {
+  return admin.describe_group(group.name).transform([&](const auto& info) {
     return std::ranges::any_of(info.members, [&](const auto& member) { return has_topic(member.assignment); });
   });
 }

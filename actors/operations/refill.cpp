@@ -10,7 +10,7 @@ namespace troupe::operations {
 
 namespace {
 
-tl::unexpected<error> refuse_refill(const refill_target& target, const std::string& why) {
+std::unexpected<error> refuse_refill(const refill_target& target, const std::string& why) {
   return fail(errc::invalid_request, "cannot refill " + target.topic + "-" + std::to_string(target.partition.value())
                                          + " on broker " + std::to_string(target.broker) + ": " + why);
 }
@@ -81,7 +81,7 @@ result<leader_epoch> begin_refill(admin_client& admin, const refill_target& targ
 }
 
 result<bool> is_refilled(admin_client& admin, const refill_target& target, leader_epoch emptied_in) {
-  return describe_refilled(admin, target).map([&](const auto& topic) {
+  return describe_refilled(admin, target).transform([&](const auto& topic) {
     const auto& state = topic.partitions.front();
     return state.leader_epoch > emptied_in.value() && std::ranges::count(state.in_sync, target.broker) > 0;
   });

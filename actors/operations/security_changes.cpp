@@ -10,7 +10,7 @@ result<security_admin::user_info> expect_user(admin_client& admin, const std::st
   if (users && users->contains(name) == is_new)
     return fail(is_new ? errc::invalid_argument : errc::not_found,
                 "user '" + name + (is_new ? "' already exists: use `troupe user alter`" : "' does not exist"));
-  return users.map([&](auto all) { return all[name]; });
+  return users.transform([&](auto all) { return all[name]; });
 }
 
 result<void> write_user(admin_client& admin, const config::user_entry& user, const security::secret& password,
@@ -61,7 +61,7 @@ result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run
 
 result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {
   if (is_dry_run)
-    return check_acl_change(admin, {}, acls).map([&] { return acls; });
+    return check_acl_change(admin, {}, acls).transform([&] { return acls; });
   std::vector<security::acl_filter> filters;
   std::ranges::transform(acls, std::back_inserter(filters), security::exact_filter);
   return security_admin{admin}.delete_acls(filters);

@@ -22,7 +22,7 @@ reply<std::vector<std::int32_t>> versions_to_delete(const schema_deletion& what,
     return registry.versions(subject, scope);
   if (*version == schema_client::latest_version)
     scope = schema_client::with_deleted::no;
-  return registry.version(subject, *version, scope).map([](const auto& one) { return std::vector{one.version}; });
+  return registry.version(subject, *version, scope).transform([](const auto& one) { return std::vector{one.version}; });
 }
 
 /// What a dry run can foresee of the registry's refusal.
@@ -54,8 +54,8 @@ reply<void> delete_versions(const schema_deletion& what, std::int32_t version, c
   auto remove = [&](schema_client::deletion how) {
     const auto& subject = what.chosen.subject;
     auto ignore = [](const auto&) {};
-    return what.chosen.version ? registry.delete_version(subject, version, how).map(ignore)
-                               : registry.delete_subject(subject, how).map(ignore);
+    return what.chosen.version ? registry.delete_version(subject, version, how).transform(ignore)
+                               : registry.delete_subject(subject, how).transform(ignore);
   };
   if (auto done = remove(schema_client::deletion::soft);
       !done && std::ranges::count(deleted_already, done.error().error_code) == 0)
@@ -100,7 +100,7 @@ result<std::vector<std::string>> incompatibilities_of(const subject_choice& chos
                                                       const registry_client& registry) {
   const auto& [subject, version] = chosen;
   auto only = [](const schema_client::registered_schema& one) { return std::vector{one.version}; };
-  auto versions = version ? result<std::vector<std::int32_t>>{registry.version(subject, *version).map(only)}
+  auto versions = version ? result<std::vector<std::int32_t>>{registry.version(subject, *version).transform(only)}
                           : live_versions(registry, subject);
   if (!versions)
     return fail(std::move(versions));
@@ -120,8 +120,8 @@ result<std::vector<std::int32_t>> delete_schemas(const schema_deletion& what, co
   if (!versions || versions->empty())
     return versions;
   if (what.is_dry_run)
-    return check_deletable(what, *versions, registry).map([&] { return *versions; });
-  return delete_versions(what, versions->back(), registry).map([&] { return *versions; });
+    return check_deletable(what, *versions, registry).transform([&] { return *versions; });
+  return delete_versions(what, versions->back(), registry).transform([&] { return *versions; });
 }
 
 reply<std::optional<schema::compatibility>> change_level(const registry_client& registry, const std::string& subject,
@@ -131,8 +131,8 @@ reply<std::optional<schema::compatibility>> change_level(const registry_client& 
       !allowed)
     return fail(std::move(allowed));
   if (is_dry_run)
-    return registry.own_level(subject).map([&](const auto&) { return level; });
-  return (level ? registry.set_level(subject, *level) : registry.clear_level(subject)).map([&] { return level; });
+    return registry.own_level(subject).transform([&](const auto&) { return level; });
+  return (level ? registry.set_level(subject, *level) : registry.clear_level(subject)).transform([&] { return level; });
 }
 
 } // namespace troupe::operations

@@ -89,7 +89,9 @@ discard_list partition_discards(admin_client& admin, const std::string& topic, s
 
 result<admin_client::outcome> add_partitions(admin_client& admin, const std::string& topic, std::int32_t partitions,
                                              bool is_dry_run) {
-  return admin.create_partitions({{topic, partitions}}, is_dry_run).map([](const auto& all) { return all.at(0); });
+  return admin.create_partitions({{topic, partitions}}, is_dry_run).transform([](const auto& all) {
+    return all.at(0);
+  });
 }
 
 /// Needs the end of the log only if the answer depends on it: on full disks, a new leader may never learn it.

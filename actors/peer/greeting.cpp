@@ -155,7 +155,7 @@ result<frame_kind> take_kind(read_cursor& in) {
                                              + std::to_string(version_of(kind)));
 }
 
-tl::unexpected<error> unexpected_frame() { return fail(errc::malformed, "unexpected handshake message"); }
+std::unexpected<error> unexpected_frame() { return fail(errc::malformed, "unexpected handshake message"); }
 
 bool well_formed(const read_cursor& in, const greeting& from) {
   return in.ok() && in.remaining() == 0 && from.node.value() >= 0;

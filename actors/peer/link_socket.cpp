@@ -15,7 +15,7 @@ constexpr int kernel_unsent_max_bytes = 128 * limits::kib;
 constexpr std::size_t socket_unsent_max_bytes =
     2 * (default_lane_limits[0].window_bytes + default_lane_limits[1].window_bytes);
 
-tl::unexpected<error> connection_lost(const error& cause) {
+std::unexpected<error> connection_lost(const error& cause) {
   return fail(cause.code, cause == errc::end_of_input ? "the connection was lost" : cause.detail);
 }
 

@@ -127,7 +127,7 @@ private:
 
 result<caf::actor> spawn_registry_listener(caf::actor_system& system, const listener_settings& settings,
                                            const admin::admin_environment& environment) {
-  return http::start_loop(system, "schemas").map([&](const loop_ptr& loop) {
+  return http::start_loop(system, "schemas").transform([&](const loop_ptr& loop) {
     return http::spawn_on_loop<listener_state>(system, "registry_listener", loop, settings, environment);
   });
 }

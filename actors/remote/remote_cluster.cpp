@@ -30,7 +30,7 @@ public:
 
   result<void> wait(std::chrono::milliseconds timeout) {
     if (wrong_.code != errc::none)
-      return tl::unexpected<error>(wrong_);
+      return std::unexpected<error>(wrong_);
     auto is_ready = report_->wait_until_ready(timeout);
     if (auto why = report_->rejection(); !why.empty())
       return fail(errc::authentication_failed, why);

@@ -191,7 +191,7 @@ private:
                      ? response::coordinator{{}, all.node_id, all.host, all.port, all.error_code, all.error_message}
                      : all.coordinators.front();
       if (one.error_code != 0)
-        return tl::unexpected{client::broker_error(one.error_code, one.error_message)};
+        return std::unexpected{client::broker_error(one.error_code, one.error_message)};
       if (coordinators_.size() >= coordinators_max)
         coordinators_.clear();
       return coordinators_[key] = target{one.node_id, {one.host, static_cast<std::uint16_t>(one.port)}};

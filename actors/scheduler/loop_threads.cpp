@@ -40,7 +40,7 @@ result<loop_threads::lease> start_loop_thread(caf::actor_system& system, const s
     return fail(std::move(loop));
   loop_threads::lease first{loop->get(),
                             [owner = *loop](net::event_loop*) mutable { std::exchange(owner, nullptr)->finish(); }};
-  return start_thread(system, *loop, first, name).map([&] { return first; });
+  return start_thread(system, *loop, first, name).transform([&] { return first; });
 }
 
 result<void> loop_threads::resize(std::size_t count) {

@@ -111,7 +111,9 @@ void audit_log::run() {
     lock.unlock();
     for (const auto& next : events)
       lost += write(next) ? 0 : 1;
-    if (lost > 0 && write({time, "dropped", {{"count", std::to_string(lost), true}}}))
+    if (lost == 0)
+      continue;
+    if (write({time, "dropped", {{"count", std::to_string(lost), true}}}))
       lost = 0;
   }
 }

@@ -58,7 +58,9 @@ struct node_security::state {
       location.security.ca_pem = std::move(*pem);
     }
     if (jwks)
-      return jwks->reload(&location).map_error([](const error& why) { return error{why.code, "JWKS: " + why.detail}; });
+      return jwks->reload(&location).transform_error([](const error& why) {
+        return error{why.code, "JWKS: " + why.detail};
+      });
     auto audiences = metadata::split_list(options.sasl_oauthbearer_expected_audience);
     token_policy policy{
         options.sasl_oauthbearer_expected_issuer, std::vector<std::string>(audiences.begin(), audiences.end()),

@@ -454,7 +454,7 @@ void disk_state::stop(const caf::error& reason) {
   auto done = write_cuts().and_then([this] { return journal_->commit(); });
   if (done)
     if (auto sealed = journal_->seal(); !sealed)
-      done = tl::unexpected<error>(std::move(sealed.error()));
+      done = std::unexpected<error>(std::move(sealed.error()));
   if (!done)
     spdlog::error("disk: failed to write the journal during shutdown: {}", done.error().message());
   if (const auto& options = journal_->options(); options.anchor && (done || storage::may_pass(done.error()))) {

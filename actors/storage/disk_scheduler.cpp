@@ -225,7 +225,7 @@ public:
     while (done < size) {
       auto granted = admit_read(position + done, size - done);
       if (!granted)
-        return plain_->read_at(position + done, to + done, size - done).map([&](auto got) { return done + got; });
+        return plain_->read_at(position + done, to + done, size - done).transform([&](auto got) { return done + got; });
       const slice next{scheduler_, *granted};
       auto got = plain_->read_at(position + done, to + done, next.size);
       if (!got)

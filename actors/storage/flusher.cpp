@@ -63,7 +63,7 @@ result<void> flusher_state::set_aside(const storage::aside_request& request) {
     die(kept.error());
   else if (!kept)
     spdlog::error("flusher: {}; not all records could be set aside: {}", request.reason, kept.error().message());
-  return kept.map([](const std::string&) {});
+  return kept.transform([](const std::string&) {});
 }
 
 // The files go once the checkpoint that does not know them is durable; nobody may read them from now on.
@@ -277,7 +277,7 @@ void flusher_state::cut(cut_order& order) {
   if (order.aside) {
     auto kept = set_aside(*order.aside);
     if (!is_broken_)
-      self_->send(order.reply_to, cut_done{kept.map([] { return storage::segment_cut_result{}; })});
+      self_->send(order.reply_to, cut_done{kept.transform([] { return storage::segment_cut_result{}; })});
     return;
   }
   auto done = segments_->cut(order.request);

@@ -102,7 +102,7 @@ void log_cleaner_state::give_up(const job& failed, const error& why) {
   auto& [reply_to, run] = failed;
   if (run->rot())
     self_->send(reply_to, rot_found{*run->rot()});
-  self_->send(reply_to, segment_compacted{run->order().round, tl::unexpected<error>(why)});
+  self_->send(reply_to, segment_compacted{run->order().round, std::unexpected<error>(why)});
 }
 
 log_cleaner_actor::behavior_type log_cleaner(log_cleaner_actor::stateful_pointer<log_cleaner_state> self,

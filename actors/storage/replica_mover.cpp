@@ -107,7 +107,7 @@ public:
           if (response_.pending())
             self_->send(flusher, flush_order{request_, as_partition()});
         },
-        [this](flush_done& m) { end({m.outcome.map([this](auto&) { return request_.checkpoint; })}); },
+        [this](flush_done& m) { end({m.outcome.transform([this](auto&) { return request_.checkpoint; })}); },
         // The disk takes this actor for the partition. caf::drop would answer with an error, which ends the disk.
         [](journal_room) {},
         [](flush_now) {},

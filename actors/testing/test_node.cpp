@@ -125,7 +125,7 @@ public:
       return fail(reply.code);
     auto& made = std::get<metadata::create_topics_reply>(reply.what).topics.at(0);
     if (made.what.code != errc::none)
-      return tl::unexpected<error>(made.what);
+      return std::unexpected<error>(made.what);
     run_until([&] { return answers_->view->image->version() >= reply.version && find(name, partitions - 1); },
               answer_time);
     return {};

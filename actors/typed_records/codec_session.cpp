@@ -89,7 +89,7 @@ reply<record_writer_ptr> codec_session::own_writer(const record_type& type, cons
   if (source && type.descriptor && message_of(type).containing_type())
     return nested_writer(schemas_, type, subject, *source);
   auto id = source.and_then([&](const auto& valid) { return id_under(registry, subject, valid, type.options); });
-  return id.map([&](std::int32_t found) {
+  return id.transform([&](std::int32_t found) {
     record_writer made{subject, std::make_shared<known_schema>(known_schema{found, *own})};
     if (type.descriptor)
       made.protobuf_prefix = schema::frame(found, own_indexes(type));

@@ -41,7 +41,8 @@ private:
     return source_of(file).and_then([&](const schema_client::schema_source& source) {
       return id_under(registry_, file.name(), source, options_)
           .and_then([&](std::int32_t) { return registry_.look_up(file.name(), source, normalization_of(options_)); })
-          .map([&](const schema_client::registered_schema& found) { return versions_[file.name()] = found.version; });
+          .transform(
+              [&](const schema_client::registered_schema& found) { return versions_[file.name()] = found.version; });
     });
   }
 
@@ -55,8 +56,9 @@ private:
 reply<std::int32_t> id_under(const schema_client::registry_client& registry, const std::string& subject,
                              const schema_client::schema_source& source, const schema_options& options) {
   // The lookup comes first, because it needs no permission to write the subject.
-  auto id =
-      registry.look_up(subject, source, normalization_of(options)).map([](const auto& found) { return found.id; });
+  auto id = registry.look_up(subject, source, normalization_of(options)).transform([](const auto& found) {
+    return found.id;
+  });
   const auto registers = !id && id.error().code == errc::not_found && options.writer == writer_schema::register_own;
   if (registers)
     id = registry.register_schema(subject, source, normalization_of(options));

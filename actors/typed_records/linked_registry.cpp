@@ -34,7 +34,7 @@ public:
     if (!address)
       return fail(std::move(address));
     if (address->call)
-      return address->call(call.method, call.target, call.body).map([](const auto& got) {
+      return address->call(call.method, call.target, call.body).transform([](const auto& got) {
         return response{got.status, got.body};
       });
     auto endpoints = endpoints_at(*address);

@@ -3,20 +3,10 @@ find_path(TROUPE_ROCKSDB_INCLUDE_DIR rocksdb/c.h)
 if(NOT TROUPE_ROCKSDB_INCLUDE_DIR)
   message(FATAL_ERROR "RocksDB's headers were not found: install librocksdb-dev, or set TROUPE_ROCKSDB_INCLUDE_DIR")
 endif()
-# libbacktrace comes with GCC, as a static library. Clang finds it there too, but does not look for headers there.
-execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libbacktrace.a
-  OUTPUT_VARIABLE backtrace_library OUTPUT_STRIP_TRAILING_WHITESPACE)
-cmake_path(GET backtrace_library PARENT_PATH gcc_directory)
-find_path(TROUPE_BACKTRACE_INCLUDE_DIR backtrace.h HINTS ${gcc_directory}/include NO_CMAKE_FIND_ROOT_PATH)
-if(NOT TROUPE_BACKTRACE_INCLUDE_DIR)
-  message(FATAL_ERROR "libbacktrace was not found: install Debian's GCC, or set TROUPE_BACKTRACE_INCLUDE_DIR")
-endif()
 troupe_library(actors/worker
   DEPENDS actors/client actors/interface actors/remote actors/scheduler actors/supervision runtime/base runtime/client runtime/memory runtime/metadata runtime/record
           runtime/security runtime/wire runtime/worker
-  LINK spdlog::spdlog backtrace ${CMAKE_DL_LIBS})
-# Last, because that folder also has GCC's own versions of headers that Clang has.
-target_compile_options(troupe_actors_worker PRIVATE -idirafter${TROUPE_BACKTRACE_INCLUDE_DIR})
+  LINK spdlog::spdlog stdc++exp ${CMAKE_DL_LIBS}) # stdc++exp has std::stacktrace
 if(TROUPE_SANITIZE MATCHES undefined)
   # The check would link to RocksDB's type information. Only the options of a linked target follow those of troupe_flags.
   add_library(troupe_no_vptr_check INTERFACE)

@@ -18,7 +18,7 @@ constexpr mode_t for_owner = 0600;
 constexpr mode_t for_everybody = 0644;
 constexpr mode_t directory_mode = 0755;
 
-tl::unexpected<error> cannot(const std::string& what, const std::string& path) {
+std::unexpected<error> cannot(const std::string& what, const std::string& path) {
   auto code = errno == EEXIST ? errc::already_exists : errc::io_error;
   return fail(code, "cannot " + what + " " + path + ": " + std::strerror(errno));
 }

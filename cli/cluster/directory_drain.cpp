@@ -102,10 +102,11 @@ result<directory_contents> describe_for_change(admin_client& client, const broke
 
 /// What a broker keeps free in a directory when it accepts a move: see storage::measure_room().
 result<std::int64_t> free_space_margin(admin_client& client, const broker_directory& which) {
-  return client.describe_configs(owner_of_directory(which)).map([](const std::vector<admin_client::config_entry>& all) {
-    auto found = std::ranges::find(all, "journal.file.bytes", &admin_client::config_entry::name);
-    return found == all.end() ? 0 : 2 * metadata::to_int64(found->value.value_or("")).value_or(0);
-  });
+  return client.describe_configs(owner_of_directory(which))
+      .transform([](const std::vector<admin_client::config_entry>& all) {
+        auto found = std::ranges::find(all, "journal.file.bytes", &admin_client::config_entry::name);
+        return found == all.end() ? 0 : 2 * metadata::to_int64(found->value.value_or("")).value_or(0);
+      });
 }
 
 /// The moves that are still missing. One into the directory is cancelled.

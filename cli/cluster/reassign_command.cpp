@@ -116,7 +116,7 @@ result<void> keep_off(const reassign_arguments& arguments, const streams& to, ad
   auto is_drain = pins.empty();
   return (is_drain ? admin_requests::set_drained(client, arguments.without, true)
                    : admin_requests::set_pins(client, std::move(pins)))
-      .map([&] {
+      .transform([&] {
         report(to, is_drain ? "auto_balance is on, so the brokers stay drained until `troupe cluster undrain`"
                             : "auto_balance is on, so the topics stay pinned until `troupe cluster unpin`");
       });

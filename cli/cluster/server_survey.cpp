@@ -14,7 +14,7 @@ constexpr std::size_t surveyed_at_once = 16;
 void ask_server(connection_arguments connection, server_opinion& one) {
   connection.servers = {one.server};
   one.cluster_id = session::open(connection).and_then([&](const std::unique_ptr<session>& opened) {
-    return opened->admin().describe_cluster().map([&](const admin_client::cluster_info& cluster) {
+    return opened->admin().describe_cluster().transform([&](const admin_client::cluster_info& cluster) {
       for (const auto& broker : cluster.brokers)
         one.brokers.push_back(config::written_address(broker.host, static_cast<std::uint16_t>(broker.port)));
       if (auto quorum = opened->admin().describe_quorum(); quorum && quorum->leader >= 0) {

@@ -52,7 +52,7 @@ result<metadata::stop_verdict> ask_about_stop(admin_client& client, const stop_a
   if (!verdict.allows(arguments.accepts_downtime) || !node->is_broker || node->is_fenced || !node->follows_quorum
       || !node->sickness.empty())
     return verdict;
-  return check_sees_all_topics(client, *facts, arguments.node).map([&] { return std::move(verdict); });
+  return check_sees_all_topics(client, *facts, arguments.node).transform([&] { return std::move(verdict); });
 }
 
 bool may_change_by_waiting(const result<metadata::stop_verdict>& verdict, bool accepts_downtime) {

@@ -34,7 +34,7 @@ std::string typed_response(const streams& to, const std::string& prompt) {
 
 result<std::string> stamp_of_actor(admin_client& admin, const std::string& name) {
   return admin_requests::find_incarnation(admin, name).and_then([&](std::int64_t incarnation) {
-    return admin_requests::find_version_stamp(admin, name).map([&](const auto& version) {
+    return admin_requests::find_version_stamp(admin, name).transform([&](const auto& version) {
       auto stamp = std::to_string(incarnation);
       for (const auto& [key, value] : version)
         stamp += ' ' + value;

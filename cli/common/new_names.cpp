@@ -38,7 +38,7 @@ result<topic_info> await_or_create_topic(const streams& to, admin_client& admin,
     return topic;
   topic = topic->only({partition_id{*only}});
   if (topic && topic->partitions.front().leader < 0) // this request waits for the leader
-    return admin.list_offsets(*topic, admin_client::earliest).map([&](const auto&) { return *topic; });
+    return admin.list_offsets(*topic, admin_client::earliest).transform([&](const auto&) { return *topic; });
   return topic;
 }
 

@@ -34,7 +34,9 @@ result<void> apply_properties(const std::string& path, remote::remote_options& o
     options.client_id = properties->client_id;
   if (!options.servers.empty())
     return {};
-  return parse_servers(properties->bootstrap_servers).map([&](const auto& servers) { options.servers = servers; });
+  return parse_servers(properties->bootstrap_servers).transform([&](const auto& servers) {
+    options.servers = servers;
+  });
 }
 
 result<remote::remote_options> to_remote_options(const connection_arguments& arguments) {
@@ -53,7 +55,7 @@ result<remote::remote_options> to_remote_options(const connection_arguments& arg
   }
   options.reconnect_backoff_max_ms = 100;
   options.buffer_memory_bytes = 2 * limits::frame_max_bytes;
-  return check(options).map([&] { return std::move(options); });
+  return check(options).transform([&] { return std::move(options); });
 }
 
 /// Whether the first server that responds is cut off from its cluster, and would answer from stale metadata.

@@ -46,10 +46,10 @@ config::checked<config::topology> load_cluster_file(const std::string& path, con
     fit_to_volumes(*file);
   if (file && file->declares_resources)
     if (auto found = check_resources(*file, request); !found.empty())
-      return tl::unexpected(std::move(found));
+      return std::unexpected(std::move(found));
   if (file && !is_for_one_node)
     if (auto found = check_declared_schemas(*file); !found.empty())
-      return tl::unexpected(std::move(found));
+      return std::unexpected(std::move(found));
   return file;
 }
 

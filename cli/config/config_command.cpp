@@ -55,7 +55,7 @@ int check_file(const config_arguments& arguments, const streams& to) {
     config::append(options->warnings, notes_on_missing_backups(*options));
     config::append(options->warnings, note_actor_acls(*options));
     if (!local.errors.empty())
-      options = tl::unexpected(std::move(local.errors));
+      options = std::unexpected(std::move(local.errors));
   }
   if (options) {
     report_warnings(to, *options);

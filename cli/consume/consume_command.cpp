@@ -124,7 +124,7 @@ struct record_printer {
     text.clear();
     auto is_selected = selection.take(record, shown);
     if (!is_selected)
-      status = tl::unexpected{is_selected.error()};
+      status = std::unexpected{is_selected.error()};
     if (!is_selected.value_or(false))
       return is_selected.has_value();
     std::array<std::string, 2> converted;

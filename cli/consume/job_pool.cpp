@@ -41,7 +41,8 @@ std::vector<std::string> job_variables(const queue_job& job) {
 
 job_pool::job_pool(std::vector<std::string> command, const job_options& options)
     : command_(std::move(command)), schedule_(options),
-      status_(find_job_program(command_.front()).map([this](const std::string& path) { command_.front() = path; })) {}
+      status_(
+          find_job_program(command_.front()).transform([this](const std::string& path) { command_.front() = path; })) {}
 
 void job_pool::add(client::acquired_record record, std::string input) {
   const auto at = std::exchange(record.record, {})->offset;
@@ -54,7 +55,7 @@ void job_pool::on_ended(std::uint64_t id, const result<int>& wait_status, std::i
   const auto code = wait_status && WIFEXITED(*wait_status) ? WEXITSTATUS(*wait_status) : -1;
   const auto how = code == 0 ? outcome::succeeded : code == EX_DATAERR ? outcome::rejected : outcome::failed;
   if (!wait_status)
-    status_ = tl::unexpected{wait_status.error()};
+    status_ = std::unexpected{wait_status.error()};
   else if (how == outcome::failed && (is_closed_pipe(STDOUT_FILENO) || is_closed_pipe(STDERR_FILENO)))
     status_ = fail(errc::io_error, "cannot run the command: its output is a closed pipe");
   if (!status_)

@@ -136,7 +136,7 @@ private:
 
   /// Those of `starts` for which the group has no start offset.
   result<admin_client::topic_offsets> missing_starts(const admin_client::topic_offsets& starts) {
-    return admin_.share_offsets(*reading_.group).map([&](admin_client::share_positions known) {
+    return admin_.share_offsets(*reading_.group).transform([&](admin_client::share_positions known) {
       admin_client::topic_offsets missing;
       for (const auto& [topic, partitions] : starts)
         for (auto [partition, first] : partitions)

@@ -17,7 +17,7 @@ std::string offset_in(const client::named_partition& partition, offset at) {
 }
 
 result<void> unless_none(const error& what) {
-  return what == errc::none ? result<void>{} : tl::unexpected<error>{what};
+  return what == errc::none ? result<void>{} : std::unexpected<error>{what};
 }
 
 result<void> group_failure(const std::string& group, const error& why) {
@@ -65,14 +65,14 @@ result<void> record_reader::start() {
                                 .rebalance_timeout_ms = 60'000};
     return client::spawn_group_consumer(self_->system(), admin_.access(), {group, reading, client::commit_mode::manual},
                                         handler)
-        .map(keep);
+        .transform(keep);
   }
   is_assigned_ = true;
   for (const auto& [partition, end] : ends_)
     reading.assignments.push_back({partition.topic, partition.partition, starts.at(partition)});
   if (ends_.empty())
     return {};
-  return client::spawn_consumer(self_->system(), admin_.access(), reading, handler).map(keep);
+  return client::spawn_consumer(self_->system(), admin_.access(), reading, handler).transform(keep);
 }
 
 /// The start counts as handled: a group commits it, and so misses nothing that arrives while it has no member.
@@ -231,11 +231,11 @@ void record_reader::check_cluster() {
   auto ignore = [](const auto&) {};
   auto served = [&] {
     if (ends_.empty())
-      return probe.committed_offsets(options_.group.value_or("")).map(ignore);
+      return probe.committed_offsets(options_.group.value_or("")).transform(ignore);
     const auto& one = std::next(ends_.begin(), checks_++ % std::ssize(ends_))->first; // any live leader will do
     return select_partitions(probe, one.topic, {one.partition.value()})
         .and_then([&](const topic_info& topic) { return probe.list_offsets(topic, admin_client::latest); })
-        .map([&](const auto&) { warn_of_store(probe, one.topic); });
+        .transform([&](const auto&) { warn_of_store(probe, one.topic); });
   }();
   checked_at_ms_ = operations::monotonic_ms();
   if (served)

@@ -60,7 +60,7 @@ result<queue_replay_plan> plan_queue_replay(const replay_arguments& arguments, a
   auto preview = arguments.options;
   preview.only_checks = true;
   return operations::replay_queue_letters(client, arguments.name, preview).and_then([&](const auto& letters) {
-    return operations::other_readers(client, arguments.name, letters.written_topics).map([&](const auto& others) {
+    return operations::other_readers(client, arguments.name, letters.written_topics).transform([&](const auto& others) {
       return queue_replay_plan{letters.until, others};
     });
   });
@@ -85,7 +85,7 @@ int replay_group_letters(const replay_arguments& given, const streams& to, admin
     return exit_failed;
   auto done = run_replay(arguments, to, client, operations::replay_queue_letters);
   if (done && arguments.options.only_checks)
-    done = operations::check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
+    done = operations::check_may_replay(client, group, group + "-replay", *done).transform([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)
@@ -202,7 +202,7 @@ int delete_offsets(const group_arguments& arguments, const streams& to, admin_cl
   auto deleted = client.describe_group(group).and_then([&](const admin_client::group_info& found) {
     if (!found.is_share())
       return delete_committed(client, group, arguments);
-    return arguments.only_shows ? admin_requests::check_without_members(client, group).map([](const auto&) {})
+    return arguments.only_shows ? admin_requests::check_without_members(client, group).transform([](const auto&) {})
                                 : client.delete_share_offsets(group, arguments.topics);
   });
   if (deleted && arguments.only_shows)

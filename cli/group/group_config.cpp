@@ -49,10 +49,10 @@ int configure_group(const group_arguments& arguments, const streams& to, admin_c
                                  : (arguments.only_shows ? "would alter group '" : "altered group '")
                                        + printable(group.name) + "'\n");
   };
-  auto done = changes->empty() ? client.describe_configs(group).map(show)
+  auto done = changes->empty() ? client.describe_configs(group).transform(show)
                                : client.alter_configs(group, *changes, arguments.only_shows)
                                      .and_then(&admin_client::outcome::to_result)
-                                     .map(confirm);
+                                     .transform(confirm);
   return done ? exit_done : report(to, done.error());
 }
 

@@ -50,7 +50,7 @@ struct group_picture {
 
 /// Has every partition of the topic, with no_offset where the end is unknown.
 result<admin_client::partition_offsets> known_ends(admin_client& client, const std::string& name) {
-  return client.describe_topic(name).map([&](const topic_info& topic) {
+  return client.describe_topic(name).transform([&](const topic_info& topic) {
     auto led = topic;
     std::erase_if(led.partitions, [](const auto& one) { return one.leader < 0; });
     auto ends = client.list_offsets(led, admin_client::latest).value_or(admin_client::partition_offsets{});
@@ -87,7 +87,7 @@ result<group_picture> look_at(admin_client& client, const std::string& name) {
   auto committed = group->is_share() ? admin_client::topic_offsets{} : client.committed_offsets(name);
   auto shared = group->is_share() ? client.share_offsets(name) : admin_client::share_positions{};
   if (!committed || !shared)
-    return tl::unexpected{committed ? shared.error() : committed.error()};
+    return std::unexpected{committed ? shared.error() : committed.error()};
   group_picture seen{std::move(*group), {}};
   rows_by_partition by_partition;
   for (auto& [topic, offsets] : *committed)

@@ -106,7 +106,7 @@ int reset_group(const group_arguments& arguments, const operations::offset_reset
 
 result<admin_client::topic_offsets> offsets_in_file(const std::string& path) {
   return security::read_small_file(path == "-" ? "/dev/stdin" : path).and_then([&](const std::string& text) {
-    return operations::parse_offset_lines(text).map_error([&](const error& why) {
+    return operations::parse_offset_lines(text).transform_error([&](const error& why) {
       return error{why.code, path + ": " + why.detail};
     });
   });
@@ -143,11 +143,11 @@ int reset_offsets(const group_arguments& arguments, const streams& to, admin_cli
   auto copies_queue = false;
   auto copy = [&](const auto& model) {
     copies_queue = model.is_share();
-    return operations::offsets_of_group(client, model).map(aim);
+    return operations::offsets_of_group(client, model).transform(aim);
   };
   auto aimed = arguments.shift            ? result<void>{}
-               : !arguments.where.empty() ? read_start(to, arguments.where).map(aim)
-               : !arguments.file.empty()  ? offsets_in_file(arguments.file).map(aim)
+               : !arguments.where.empty() ? read_start(to, arguments.where).transform(aim)
+               : !arguments.file.empty()  ? offsets_in_file(arguments.file).transform(aim)
                                           : client.describe_group(arguments.model_group).and_then(copy);
   if (!aimed)
     return arguments.model_group.empty() ? report_usage(to, aimed.error()) : report(to, aimed.error());

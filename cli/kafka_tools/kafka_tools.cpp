@@ -45,7 +45,7 @@ result<void> print_api_versions(const tool_call& /*call*/, session& connected, c
 result<void> print_cluster_id(const tool_call& call, session& connected, const streams& to) {
   if (call.positionals() != std::vector<std::string>{"cluster-id"})
     throw std::invalid_argument{"only cluster-id is supported"};
-  return connected.admin().describe_cluster().map(
+  return connected.admin().describe_cluster().transform(
       [&](const auto& cluster) { to.out << "Cluster ID: " << printable(cluster.id) << '\n'; });
 }
 

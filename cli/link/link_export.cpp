@@ -37,7 +37,7 @@ result<exported_range> with_whole_transactions(admin_client& admin, const mirror
         admin, operations::single_partition(topic, static_cast<std::size_t>(loss.partition)), export_fetch_bytes};
     return operations::batches_before_cut(log, offset{loss.from});
   });
-  return batches.map([&](const auto& found) {
+  return batches.transform([&](const auto& found) {
     exported_range range{loss, offset{loss.from}, found};
     range.from = found.empty() ? loss.from : found.front().from.value();
     return range;
@@ -140,7 +140,7 @@ result<std::vector<exported_file>> export_losses(admin_client& admin, const std:
         !written)
       return fail(std::move(written));
   }
-  return sync_export_directory(directory).map([&] { return std::move(files); });
+  return sync_export_directory(directory).transform([&] { return std::move(files); });
 }
 
 } // namespace troupe::command

@@ -139,7 +139,7 @@ result<std::unique_ptr<session>> open_source(const connection_arguments& destina
     return fail(errc::invalid_argument, "--source names no server: use HOST:PORT");
   connection.servers = {listed.begin(), listed.end()};
   connection.command_config = properties_file;
-  return session::open(connection).map_error(operations::at_the_source);
+  return session::open(connection).transform_error(operations::at_the_source);
 }
 
 } // namespace troupe::command

@@ -119,7 +119,7 @@ result<std::vector<exported_file>> accept_link_change(const link_arguments& argu
     if (auto current = plan_again ? plan_again() : change)
       change = std::move(*current);
     else
-      change.verdict = tl::unexpected{current.error()};
+      change.verdict = std::unexpected{current.error()};
     return link_plan_lines(change);
   };
   if (change.verdict && !arguments.only_shows && !arguments.is_confirmed
@@ -158,7 +158,7 @@ int run_link_change(const link_arguments& arguments, const streams& to, admin_cl
 
 int fail_over_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
   auto plan = [&](const auto& status) { return operations::plan_link_failover(admin, arguments.link(), status); };
-  auto read_and_plan = [&] { return operations::read_link(admin, arguments.link()).map(plan); };
+  auto read_and_plan = [&] { return operations::read_link(admin, arguments.link()).transform(plan); };
   return run_link_change(arguments, to, admin, read_and_plan(), read_and_plan);
 }
 

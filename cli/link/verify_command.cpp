@@ -81,7 +81,7 @@ result<std::unique_ptr<session>> connect_to_source_of(const wire::described_link
                             arguments.source_config);
   if (!source)
     return source;
-  auto cluster = (*source)->admin().describe_cluster().map_error(operations::at_the_source);
+  auto cluster = (*source)->admin().describe_cluster().transform_error(operations::at_the_source);
   if (!cluster)
     return fail(std::move(cluster));
   if (cluster->id != link.source_cluster_id)

@@ -81,7 +81,7 @@ result<void> record_writer::poll(std::chrono::microseconds wait) {
         },
         [&](const caf::down_msg&) { producer_ = fail(errc::shutting_down, "the producer stopped unexpectedly"); },
         caf::after(wait) >> [&] { has_more = false; });
-  return producer_.map([](const client::producer_actor&) {});
+  return producer_.transform([](const client::producer_actor&) {});
 }
 
 void record_writer::settle(const client::delivery& done) {

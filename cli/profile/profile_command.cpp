@@ -135,7 +135,7 @@ int print_profile_change(const profile_arguments& arguments, const streams& to, 
 }
 
 result<void> make_profile_current(const std::string& name, const streams& to) {
-  return with_profile({}, name).and_then([&](const auto&) { return save_profile_name(name); }).map([&] {
+  return with_profile({}, name).and_then([&](const auto&) { return save_profile_name(name); }).transform([&] {
     for (std::string variable : {"TROUPE_SERVER", "TROUPE_COMMAND_CONFIG", "TROUPE_PROFILE"})
       if (name != no_profile && !config::environment_variable(variable).value_or("").empty())
         report(to, "warning: " + variable + " is set and takes precedence in this shell");

@@ -90,7 +90,8 @@ result<std::string> profile_path(const std::string& name) {
   if (!RE2::FullMatch(name, R"(\w[\w.-]{0,99})") || name == no_profile)
     return fail(errc::invalid_argument,
                 "'" + name + "' is not a valid profile name: use letters, digits, '.', '-' and '_', and not 'none'");
-  return profile_directory().map([&](const auto& directory) { return (directory / (name + ".properties")).string(); });
+  return profile_directory().transform(
+      [&](const auto& directory) { return (directory / (name + ".properties")).string(); });
 }
 
 result<std::string> existing_profile_path(const std::string& name) {
@@ -117,7 +118,7 @@ result<std::string> saved_profile_name() {
   auto directory = profile_directory();
   if (std::error_code ignored; !directory || !std::filesystem::exists(*directory / "current", ignored))
     return std::string{no_profile};
-  return security::read_small_file(*directory / "current").map([](const std::string& text) {
+  return security::read_small_file(*directory / "current").transform([](const std::string& text) {
     return std::string{strings::trim(text).empty() ? no_profile : strings::trim(text)};
   });
 }
@@ -151,7 +152,7 @@ result<void> write_profile(const std::string& path, const std::string& text) {
     RE2::Replace(&why.detail, RE2::QuoteMeta(path) + R"((:\d+)?: )", "");
     return why;
   };
-  return check_profile(path, security::parse_properties(text)).map_error(without_line).and_then([&](const auto&) {
+  return check_profile(path, security::parse_properties(text)).transform_error(without_line).and_then([&](const auto&) {
     return write_in_profile_directory(path, text);
   });
 }
@@ -163,7 +164,7 @@ result<connection_arguments> with_profile(connection_arguments connection, const
   auto path = existing_profile_path(name);
   auto properties = path.and_then(security::read_properties);
   auto servers = properties.and_then([&](const auto& read) { return check_profile(*path, read); });
-  return servers.and_then([&](const auto&) { return check_profile_is_private(*path, *properties); }).map([&] {
+  return servers.and_then([&](const auto&) { return check_profile_is_private(*path, *properties); }).transform([&] {
     connection.servers = *servers;
     connection.command_config = *path;
     return connection;

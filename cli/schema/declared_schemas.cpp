@@ -87,7 +87,7 @@ config::checked<std::vector<declared_schema>> read_declared_schemas(const config
         targets.insert(reference.subject);
   }
   if (!found.empty())
-    return tl::unexpected(std::move(found));
+    return std::unexpected(std::move(found));
   std::vector<declared_schema> ordered;
   for (const auto& subject : dependency_order(graph))
     ordered.push_back(std::move(by_subject.extract(subject).mapped()));

@@ -121,7 +121,7 @@ result<void> schema_planner::add_version(const declared_schema& declared, subjec
                                          const std::vector<std::int32_t>& versions) {
   const auto& entry = *declared.entry;
   auto parsed = parse(*change.source).and_then([](const schema::schema_ptr& one) {
-    return one->check_strictly().map([&] { return one; });
+    return one->check_strictly().transform([&] { return one; });
   });
   if (!parsed && parsed.error() != errc::malformed && parsed.error() != errc::too_large)
     return fail(std::move(parsed));
@@ -177,7 +177,7 @@ result<void> schema_planner::add(const declared_schema& declared) {
   for (const auto& reference : entry.references) {
     auto version = resolve(entry, reference);
     if (!version || !*version)
-      return version.map([](auto) {});
+      return version.transform([](auto) {});
     change.source->references.push_back({reference.name, reference.subject, **version});
   }
   auto versions = operations::live_versions(registry_, entry.subject);

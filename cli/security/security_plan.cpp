@@ -76,12 +76,12 @@ public:
     operations::acl_list missing;
     std::ranges::copy_if(file_.acls, std::back_inserter(missing),
                          [&](const auto& one) { return is_on_cluster(one) && !existing_.contains(one); });
-    return operations::add_acls(admin_, missing, is_dry_run).map([&] { added_ = missing; });
+    return operations::add_acls(admin_, missing, is_dry_run).transform([&] { added_ = missing; });
   }
 
   result<void> remove(const security::acl_binding& acl, bool is_dry_run) {
     if (!is_dry_run || !is_on_cluster(acl))
-      return operations::remove_acls(admin_, {acl}, is_dry_run).map([](const auto&) {});
+      return operations::remove_acls(admin_, {acl}, is_dry_run).transform([](const auto&) {});
     removed_.push_back(acl);
     return operations::check_acl_change(admin_, added_, removed_);
   }

@@ -34,7 +34,7 @@ result<std::vector<operations::borrowing_topic>> plan_tier_copy(const tier_copy_
       return fail(std::move(known));
   return admin_requests::describe_tiers(admin,
                                         arguments.topics.empty() ? std::nullopt : std::optional{arguments.topics})
-      .map(operations::borrowing_topics);
+      .transform(operations::borrowing_topics);
 }
 
 std::string tier_copy_text(const std::vector<operations::borrowing_topic>& topics) {

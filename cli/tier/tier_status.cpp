@@ -152,7 +152,7 @@ std::vector<std::string> tier_status_problems(const admin_requests::tier_overvie
 /// The topics of which the store has no records, and which would come back empty. `only`: the one to consider, if any.
 result<std::vector<std::string>>
 topics_without_backup(admin_client& admin, const admin_requests::tier_overview& overview, const std::string& only) {
-  return admin.list_topics().map([&](const std::vector<admin_client::topic_info>& topics) {
+  return admin.list_topics().transform([&](const std::vector<admin_client::topic_info>& topics) {
     std::vector<std::string> names;
     for (const auto& topic : topics) {
       const auto described = overview.topics.find(topic.name);

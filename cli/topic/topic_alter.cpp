@@ -18,7 +18,7 @@ result<admin_client::outcomes> alter_topic(const topic_arguments& arguments, adm
     altered = client.alter_configs({.name = name}, changes, arguments.only_validates);
   if (altered && altered->ok() && arguments.partitions >= 0)
     altered = operations::add_partitions(client, name, arguments.partitions, arguments.only_validates);
-  return altered.map([](const auto& one) { return admin_client::outcomes{one}; });
+  return altered.transform([](const auto& one) { return admin_client::outcomes{one}; });
 }
 
 } // namespace

@@ -151,7 +151,7 @@ std::string instance_notes(const json& instances) {
 int show_actors(const actor_arguments& arguments, const streams& to, admin_client& admin) {
   auto actors = admin_requests::list_actors(admin);
   auto workers =
-      actors.and_then([&](auto&) { return admin_requests::list_workers(admin); }).map(worker::with_record_text);
+      actors.and_then([&](auto&) { return admin_requests::list_workers(admin); }).transform(worker::with_record_text);
   if (!workers)
     return report(to, workers.error());
   auto all = json::array();
@@ -167,7 +167,7 @@ int show_actors(const actor_arguments& arguments, const streams& to, admin_clien
 int show_actor(const actor_arguments& arguments, const streams& to, admin_client& admin) {
   auto actor = admin_requests::find_actor(admin, arguments.name);
   auto workers =
-      actor.and_then([&](auto&) { return admin_requests::list_workers(admin); }).map(worker::with_record_text);
+      actor.and_then([&](auto&) { return admin_requests::list_workers(admin); }).transform(worker::with_record_text);
   if (!workers)
     return report(to, workers.error());
   auto status = actor_status(admin, *actor, *workers);
@@ -220,7 +220,7 @@ int request_control(const actor_arguments& arguments, const streams& to, admin_c
   auto describe_hold = [&](const auto& actor) { return operations::describe_restore_hold(admin, actor); };
   const auto note = Control == admin_requests::actor_control::pause
                         ? operations::read_traits(admin, arguments.name).pause_note
-                        : admin_requests::find_actor(admin, arguments.name).map(describe_hold).value_or("");
+                        : admin_requests::find_actor(admin, arguments.name).transform(describe_hold).value_or("");
   if (!note.empty())
     to.err << "note: " << note << '\n';
   return exit_done;

@@ -61,9 +61,9 @@ int delete_one_actor(const actor_delete_arguments& arguments, const streams& to,
     return report(to, "nothing was changed: confirm the deletion on a terminal or with --yes");
   if (auto same = subjects.check_unchanged(); !same)
     return report(to, same.error());
-  const auto left_behind = arguments.is_dry_run
-                               ? operations::check_may_delete_actor(admin, *plan).map([] { return std::string{}; })
-                               : operations::run_actor_deletion(admin, *plan);
+  const auto left_behind =
+      arguments.is_dry_run ? operations::check_may_delete_actor(admin, *plan).transform([] { return std::string{}; })
+                           : operations::run_actor_deletion(admin, *plan);
   if (!left_behind)
     return report(to, left_behind.error());
   if (!left_behind->empty())

@@ -66,7 +66,7 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
     return report_usage(to, choices.error());
   auto done = operations::rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
   if (done && arguments.only_shows)
-    done = operations::check_may_change_actor(admin, operations::actor_change::rescale, arguments.name).map([&] {
+    done = operations::check_may_change_actor(admin, operations::actor_change::rescale, arguments.name).transform([&] {
       return *done;
     });
   if (!done)
@@ -97,7 +97,7 @@ int rename_actor_state(const actor_move_arguments& arguments, const streams& to,
   if (stays_paused && arguments.only_shows)
     stays_paused =
         operations::check_may_change_actor(admin, operations::actor_change::rename, arguments.name, arguments.new_name)
-            .map([&] { return *stays_paused; });
+            .transform([&] { return *stays_paused; });
   if (!stays_paused)
     return report(to, stays_paused.error());
   if (arguments.is_json)
@@ -164,7 +164,7 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
     return exit_failed;
   auto done = run_replay(arguments, to, admin, operations::replay_dead_letters);
   if (done && only_shows)
-    done = operations::check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
+    done = operations::check_may_replay(admin, arguments.name, arguments.name, *done).transform([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)

@@ -114,7 +114,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   if (!plan)
     return report(to, plan.error());
   // Its offsets would move back while its state stays, so that it would count the inputs twice.
-  if (plan->unverified_role && admin_requests::find_actor(admin, arguments.name).map(may_have_changelog).value_or(true))
+  if (plan->unverified_role
+      && admin_requests::find_actor(admin, arguments.name).transform(may_have_changelog).value_or(true))
     return report(to, metadata::unowned_topic_error(arguments.name, *plan->unverified_role));
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';

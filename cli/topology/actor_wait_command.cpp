@@ -28,7 +28,7 @@ public:
   void check(const metadata::actor_definition& actor) {
     if (operations::monotonic_ms() < due_ms_)
       return;
-    if (const auto workers = admin_requests::list_workers(impatient_).map(worker::with_record_text)) {
+    if (const auto workers = admin_requests::list_workers(impatient_).transform(worker::with_record_text)) {
       auto found = operations::actor_obstacles(actor, *workers, operations::describe_full_disks(impatient_));
       if (auto hold = operations::describe_restore_hold(impatient_, actor); !hold.empty())
         found.push_back(std::move(hold));

@@ -92,11 +92,11 @@ struct operation_runner {
   }
 
   result<void> operator()(const topology::rename_actor& how) const {
-    return operations::rename_actor(admin, how.from, name).map([](bool) {});
+    return operations::rename_actor(admin, how.from, name).transform([](bool) {});
   }
   result<void> operator()(topology::rescale_actor how) const {
     return operations::rescale_actor(admin, name, {how.instances}, false, *former_ends)
-        .map([](const operations::rescale_report&) {});
+        .transform([](const operations::rescale_report&) {});
   }
 
   result<void> operator()(const topology::move_partitions& how) const {
@@ -276,7 +276,7 @@ result<bool> inherits_state(admin_client& admin, const metadata::actor_definitio
     return false;
   const auto topic = metadata::changelog_topic(actor.name);
   return admin.list_offsets(topic, admin_client::earliest).and_then([&](const auto& starts) {
-    return admin.list_offsets(topic, admin_client::latest).map([&](const auto& ends) { return ends != starts; });
+    return admin.list_offsets(topic, admin_client::latest).transform([&](const auto& ends) { return ends != starts; });
   });
 }
 
@@ -332,7 +332,7 @@ result<bool> is_unfinished_copy(admin_client& admin, const metadata::actor_defin
                                 const metadata::actor_definition& former) {
   if (!copy.paused || copy.type != former.type || copy.inputs != former.inputs || copy.outputs != former.outputs)
     return false;
-  return fetch_group_commits(admin, copy.name, true).map([&](const client::offset_map& commits) {
+  return fetch_group_commits(admin, copy.name, true).transform([&](const client::offset_map& commits) {
     return !commits.empty() && std::ranges::all_of(commits, [&](const auto& one) {
       return worker::parse_input_mark(one.second.metadata).renamed == worker::name_hash(former.name);
     });
@@ -443,7 +443,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   }
   if (options.scope != topology::plan_scope::placement)
     std::ranges::move(plan_renewed_grants(plan, actual->actors), std::back_inserter(made.steps));
-  return add_schema_steps(plan, options, made).map([&] {
+  return add_schema_steps(plan, options, made).transform([&] {
     mark_changes_of_other_files(plan, made.steps);
     defer_acl_removals(made.steps, file, actual->actors);
     complete_ownership(admin, std::move(*ownership), options, made);

@@ -72,7 +72,7 @@ struct cluster_state_reader {
   }
 
   result<void> read_topics() {
-    return admin_requests::list_established_replicas(admin).map(
+    return admin_requests::list_established_replicas(admin).transform(
         [&](const std::vector<admin_client::topic_info>& topics) {
           for (auto& topic : topics) {
             auto& partitions = state.topics[topic.name].partitions = {};
@@ -160,18 +160,19 @@ struct cluster_state_reader {
   }
 
   result<void> read_sizes(std::int32_t broker) {
-    return admin.describe_log_directories(broker).map([&](const std::vector<admin_client::log_directory>& directories) {
-      for (auto& directory : directories)
-        for (auto& [topic, sizes] : directory.replica_bytes)
-          for (auto& [number, size] : sizes)
-            if (auto* partition = find(topic, number.value()))
-              partition->size_bytes = std::max(partition->size_bytes, size);
-    });
+    return admin.describe_log_directories(broker).transform(
+        [&](const std::vector<admin_client::log_directory>& directories) {
+          for (auto& directory : directories)
+            for (auto& [topic, sizes] : directory.replica_bytes)
+              for (auto& [number, size] : sizes)
+                if (auto* partition = find(topic, number.value()))
+                  partition->size_bytes = std::max(partition->size_bytes, size);
+        });
   }
 
   result<void> read_settings(std::int32_t broker) {
     return admin.describe_configs({admin_client::resource_type::broker, std::to_string(broker)})
-        .map([&](const std::vector<admin_client::config_entry>& entries) {
+        .transform([&](const std::vector<admin_client::config_entry>& entries) {
           for (auto& entry : entries)
             if (entry.value && entry.source >= config_source::file)
               state.brokers[broker].settings[entry.name] = entry.inherited.value_or(*entry.value); // as configured
@@ -195,7 +196,7 @@ struct cluster_state_reader {
   }
 
   result<void> read_quorum() {
-    return admin.describe_quorum().map([&](const admin_client::quorum_info& quorum) {
+    return admin.describe_quorum().transform([&](const admin_client::quorum_info& quorum) {
       constexpr std::int64_t lag_max_ms = 3'000;
       std::int64_t clock_offset_ms = 0; // the leader is always caught up
       for (auto& member : quorum.voters) {
@@ -229,7 +230,7 @@ struct cluster_state_reader {
   }
 
   result<void> read_level() {
-    return application_support::metadata_level_of(admin).map([&](auto level) { state.level = level; });
+    return application_support::metadata_level_of(admin).transform([&](auto level) { state.level = level; });
   }
 
   bool is_unchanged(const metadata::actor_definition& declared) const {
@@ -257,14 +258,14 @@ struct cluster_state_reader {
   result<void> read_groups() {
     if (std::ranges::all_of(desired.actors, [&](auto& actor) { return state.actors.contains(actor.first); }))
       return {};
-    return admin.list_groups().map([&](const auto& groups) {
+    return admin.list_groups().transform([&](const auto& groups) {
       for (auto& group : groups)
         state.groups.insert(group.name);
     });
   }
 
   result<void> read_workers() {
-    return admin_requests::list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
+    return admin_requests::list_workers(admin).transform([&](const std::vector<worker::node_report>& reports) {
       state.programs = reports;
       for (auto& one : reports)
         state.workers[one.node] = {one.name,

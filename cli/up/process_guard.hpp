@@ -9,8 +9,9 @@
 
 namespace troupe::command {
 
-/// Calls `execute` in the child, with its parent's pid and all signals blocked; it must not return. Returns the child's
-/// status of waitpid(), or an errno. A child that waits for the terminal is killed, and its status is WIFSTOPPED().
-tl::expected<int, int> run_guarded(const std::stop_token& stop, const std::function<void(int)>& execute);
+/// Calls `execute` in the child, with its parent's pid and all signals blocked. It shares that parent's memory, and
+/// must end in execve() or _exit(). Returns the child's status of waitpid(), or an errno. A child that waits for the
+/// terminal is killed, and its status is WIFSTOPPED().
+std::expected<int, int> run_guarded(const std::stop_token& stop, const std::function<void(int)>& execute);
 
 } // namespace troupe::command

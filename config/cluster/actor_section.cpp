@@ -20,8 +20,8 @@ std::vector<std::string> actor_keys() {
   return keys;
 }
 
-tl::expected<std::string, refusal> read_actor_value(const metadata::config_option& option, std::string_view key,
-                                                    const std::string& text) {
+std::expected<std::string, refusal> read_actor_value(const metadata::config_option& option, std::string_view key,
+                                                     const std::string& text) {
   auto value = plain_quantity(option.name, text);
   if (!option.choices.empty())
     for (auto& c : value)
@@ -29,10 +29,10 @@ tl::expected<std::string, refusal> read_actor_value(const metadata::config_optio
   if (metadata::validate_value(option, value))
     return value;
   if (text.size() > metadata::actor_definition_max_bytes)
-    return tl::unexpected(
+    return std::unexpected(
         refusal{"'" + std::string{key} + "' has " + std::to_string(text.size()) + " bytes",
                 "the whole definition of an actor may have " + std::to_string(metadata::actor_definition_max_bytes)});
-  return tl::unexpected(
+  return std::unexpected(
       refusal{"'" + std::string{key} + "' is \"" + text.substr(0, metadata::actor_name_max_bytes) + '"',
               "it must be " + metadata::allowed_values(option) + metadata::unit_hint(option.name, value)});
 }

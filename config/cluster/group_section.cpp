@@ -33,7 +33,7 @@ result<std::string> group_config_value(const std::string& name, const toml::node
   if (!text)
     return fail(errc::invalid_config, name + " must be a string, a number, true or false");
   auto value = option->choices.empty() ? plain_quantity(name, *text) : spelled_as_choices(option->choices, *text);
-  return metadata::validate_value(*option, value).map([&] { return value; });
+  return metadata::validate_value(*option, value).transform([&] { return value; });
 }
 
 } // namespace

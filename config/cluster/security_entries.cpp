@@ -129,7 +129,7 @@ result<security::quota_entity> parse_quota_entity(security::quota_entity written
       name->clear();
   }
   auto type = written.ip ? security::quota_type::connection_creation_rate : security::quota_type::request_percentage;
-  return security::normalize(security::quota_record{std::move(written), type}).map([](const auto& valid) {
+  return security::normalize(security::quota_record{std::move(written), type}).transform([](const auto& valid) {
     return valid.entity;
   });
 }

@@ -8,10 +8,10 @@ namespace troupe::config {
 
 namespace {
 
-tl::expected<std::string, refusal> read_topic_option(std::string_view name, std::string_view text) {
+std::expected<std::string, refusal> read_topic_option(std::string_view name, std::string_view text) {
   auto value = plain_config_value(name, text);
   if (auto valid = metadata::validate_topic_option(name, value); !valid)
-    return tl::unexpected(refusal{valid.error().detail, {}});
+    return std::unexpected(refusal{valid.error().detail, {}});
   return value;
 }
 

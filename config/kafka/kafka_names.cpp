@@ -9,7 +9,7 @@ namespace troupe::config {
 
 namespace {
 
-tl::expected<raw_value, refusal> to_milliseconds(const kafka_alias& alias, const std::string& text, std::string what) {
+std::expected<raw_value, refusal> to_milliseconds(const kafka_alias& alias, const std::string& text, std::string what) {
   auto is_retention = alias.option == "log_retention_ms";
   auto least = alias.option == "log_roll_jitter_ms" ? 0 : 1;
   auto number = parse_integer(text);
@@ -18,9 +18,9 @@ tl::expected<raw_value, refusal> to_milliseconds(const kafka_alias& alias, const
   if (number && *number >= least && *number <= INT32_MAX)
     return raw_value{*number * alias.unit_ms};
   auto unit = alias.name.substr(alias.name.rfind('_') + 1);
-  return tl::unexpected(refusal{std::move(what), "it must be a whole number of " + std::string{unit} + " from "
-                                                     + std::to_string(least) + " to " + std::to_string(INT32_MAX)
-                                                     + (is_retention ? ", or -1 for no limit" : "")});
+  return std::unexpected(refusal{std::move(what), "it must be a whole number of " + std::string{unit} + " from "
+                                                      + std::to_string(least) + " to " + std::to_string(INT32_MAX)
+                                                      + (is_retention ? ", or -1 for no limit" : "")});
 }
 
 } // namespace
@@ -33,8 +33,8 @@ const kafka_alias* find_kafka_alias(std::string_view name) {
   return nullptr;
 }
 
-tl::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string_view written_name,
-                                           const raw_value& value) {
+std::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string_view written_name,
+                                            const raw_value& value) {
   auto text = value.text();
   auto what = "'" + std::string{written_name} + "' is " + (text.empty() ? "empty" : text);
   if (alias.unit_ms != 0)
@@ -43,12 +43,12 @@ tl::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string
   if (alias.option == "authorizer_enable") {
     if (text.empty() || matches_any("org.apache.kafka.*.standardauthorizer kafka.security.*.aclauthorizer", text))
       return raw_value{!text.empty()};
-    return tl::unexpected(refusal{std::move(what), "Java plug-ins cannot run; set authorizer_enable to use ACLs"});
+    return std::unexpected(refusal{std::move(what), "Java plug-ins cannot run; set authorizer_enable to use ACLs"});
   }
   // Other text would be taken for a path, which errors and listings show.
   if (alias.name.starts_with("ssl_") && !alias.name.ends_with("_location") && !text.empty()
       && !is_inline_pem(value.text()))
-    return tl::unexpected(refusal{"'" + std::string{written_name} + "' is not PEM text", "include its BEGIN line"});
+    return std::unexpected(refusal{"'" + std::string{written_name} + "' is not PEM text", "include its BEGIN line"});
   std::erase(text, ' ');
   if (alias.option == "roles" && (text == "broker,controller" || text == "controller,broker"))
     return raw_value{std::string{"both"}};

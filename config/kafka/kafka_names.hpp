@@ -3,10 +3,9 @@
 
 #include "config/options/option_table.hpp"
 
+#include <expected>
 #include <string>
 #include <string_view>
-
-#include <tl/expected.hpp>
 
 namespace troupe::config {
 
@@ -19,7 +18,7 @@ using metadata::with_underscores;
 const kafka_alias* find_kafka_alias(std::string_view name);
 
 /// Turns the value of an alias into a value of its option. `written_name` is for the error message.
-tl::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string_view written_name,
-                                           const raw_value& value);
+std::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string_view written_name,
+                                            const raw_value& value);
 
 } // namespace troupe::config

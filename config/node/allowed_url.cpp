@@ -8,7 +8,7 @@ namespace troupe::config {
 
 result<std::string> comparable_allowed_url(const std::string& url) {
   if (postgres::has_postgres_scheme(url))
-    return postgres::parse_address(url).map(&postgres::address::comparable);
+    return postgres::parse_address(url).transform(&postgres::address::comparable);
   if (url.starts_with("http://") || url.starts_with("https://"))
     return security::comparable_url(url);
   constexpr std::string_view bucket_scheme = "s3://";

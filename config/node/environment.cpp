@@ -59,7 +59,7 @@ checked<environment_settings> read_environment(const std::map<std::string, std::
     if (auto found = translate_image_variables(
             settings, variables.contains("KAFKA_OPTS") ? unquoted(variables.at("KAFKA_OPTS")) : "");
         !found.empty())
-      return tl::unexpected(std::move(found));
+      return std::unexpected(std::move(found));
   return settings;
 }
 

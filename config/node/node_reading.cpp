@@ -38,11 +38,11 @@ option_kind kind_under(std::string_view name, const option<node_options>& row) {
   return alias && alias->unit_ms != 0 ? option_kind::integer : row.kind;
 }
 
-tl::expected<raw_value, refusal> id_from_host_name(std::string_view name) {
+std::expected<raw_value, refusal> id_from_host_name(std::string_view name) {
   if (auto id = number_at_end(name.substr(0, name.find('.'))))
     return raw_value{std::int64_t{*id}};
-  return tl::unexpected(refusal{"the host name " + quoted_value(name) + " gives no node id",
-                                "its first label must end in a number, as in kafka-2"});
+  return std::unexpected(refusal{"the host name " + quoted_value(name) + " gives no node id",
+                                 "its first label must end in a number, as in kafka-2"});
 }
 
 } // namespace

@@ -2,13 +2,12 @@
 #pragma once
 
 #include <algorithm>
+#include <expected>
 #include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
-
-#include <tl/expected.hpp>
 
 namespace troupe::config {
 
@@ -34,9 +33,9 @@ struct mistake {
 using mistakes = std::vector<mistake>;
 
 template <class T>
-using checked = tl::expected<T, mistakes>;
+using checked = std::expected<T, mistakes>;
 
-inline tl::unexpected<mistakes> refuse(mistake only) { return tl::unexpected(mistakes(1, std::move(only))); }
+inline std::unexpected<mistakes> refuse(mistake only) { return std::unexpected(mistakes(1, std::move(only))); }
 
 inline void append(mistakes& to, mistakes more) { std::move(more.begin(), more.end(), std::back_inserter(to)); }
 

@@ -42,7 +42,7 @@ public:
       found_.push_back({at_, "the variables make the file too large",
                         "the limit is " + std::to_string(limit / limits::mib) + " MiB"});
     if (!found_.empty())
-      return tl::unexpected(std::move(found_));
+      return std::unexpected(std::move(found_));
     return std::move(expanded_);
   }
 

@@ -17,7 +17,7 @@ def application(request: dict[str, Any], start_response: Callable[..., object]) 
     try:
         order = json.loads(request["wsgi.input"].read(int(request["CONTENT_LENGTH"])))
         status, body = "200 OK", json.dumps({**order, "cents": CENTS[order["item"]] * int(order["count"])})
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         status, body = "422 Unprocessable Content", "an order needs a count of tea or cake"
     start_response(status, [])
     return [body.encode()]

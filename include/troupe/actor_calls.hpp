@@ -77,7 +77,7 @@ result<std::pair<std::string, std::string>> encode_record(const schema_access& s
                                                  return record_site{schemas, topic, false};
                                                })};
   } catch (const std::exception&) {
-    return tl::unexpected{caught_codec_error()};
+    return std::unexpected{caught_codec_error()};
   }
 }
 
@@ -125,7 +125,7 @@ public:
         .and_then([&](const encoded_row& row) {
           return send_and_wait(actor, row, detail::message_name<Value>(), false, options);
         })
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   }
 
   /// The committed value of a key in one of the actor's stores. It reflects every ask that has returned.
@@ -134,7 +134,8 @@ public:
     return get_encoded(actor, encoded(key), options).and_then([](const auto& found) -> result<std::optional<Value>> {
       if (!found)
         return std::optional<Value>{};
-      return detail::decoded_reply<Value>(*found).map([](Value value) { return std::optional{std::move(value)}; });
+      return detail::decoded_reply<Value>(*found).transform(
+          [](Value value) { return std::optional{std::move(value)}; });
     });
   }
 

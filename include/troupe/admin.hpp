@@ -315,7 +315,7 @@ public:
   result<Response> call_any(const Request& request) {
     Response response;
     auto keep = [&](Response&& received) { response = std::move(received); };
-    return retry([&] { return call_broker<Response>(any_broker, request).map(keep); }).map([&] {
+    return retry([&] { return call_broker<Response>(any_broker, request).transform(keep); }).transform([&] {
       return std::move(response);
     });
   }

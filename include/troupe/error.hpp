@@ -2,10 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-
-#include <tl/expected.hpp>
 
 namespace troupe {
 
@@ -131,16 +130,16 @@ struct error {
 };
 
 template <class T>
-using result = tl::expected<T, error>;
+using result = std::expected<T, error>;
 
-inline tl::unexpected<error> fail(errc code, std::string detail = {}) {
-  return tl::unexpected<error>(error{code, std::move(detail)});
+inline std::unexpected<error> fail(errc code, std::string detail = {}) {
+  return std::unexpected<error>(error{code, std::move(detail)});
 }
 
 /// Passes the error of another result on.
 template <class T>
-tl::unexpected<error> fail(result<T>&& other) {
-  return tl::unexpected<error>(std::move(other).error());
+std::unexpected<error> fail(result<T>&& other) {
+  return std::unexpected<error>(std::move(other).error());
 }
 
 } // namespace troupe

@@ -110,7 +110,7 @@ public:
   windows(std::string name, hopping shape, window_options options = {})
       : detail::typed_windows<Value>({std::move(name), shape.size, shape.advance, std::move(options)}) {}
 
-  /// Calls change(Value&) for each open window of the current record and its key. False if the record is late.
+  /// Calls change(Value&) for each open window of the current record and its key. False if no window takes the record.
   /// Throws std::out_of_range if the record has no time, or one that is more than an hour ahead of the clock.
   template <std::invocable<Value&> Change>
   bool update(const message& input, context& in, Change&& change) const {

@@ -16,9 +16,9 @@ namespace troupe {
 
 namespace {
 
-tl::unexpected<error> input_system_error() { return fail(errc::io_error, std::generic_category().message(errno)); }
+std::unexpected<error> input_system_error() { return fail(errc::io_error, std::generic_category().message(errno)); }
 
-tl::unexpected<error> input_too_large(const input_limits& limit) {
+std::unexpected<error> input_too_large(const input_limits& limit) {
   return fail(errc::too_large, "it is larger than " + std::to_string(limit.max_bytes / limits::mib) + " MiB");
 }
 

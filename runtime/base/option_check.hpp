@@ -30,7 +30,7 @@ public:
     if (first_ && !one)
       first_ = std::move(one);
   }
-  void add(tl::unexpected<error> mistake) { add(result<void>{std::move(mistake)}); }
+  void add(std::unexpected<error> mistake) { add(result<void>{std::move(mistake)}); }
 
   result<void> outcome() { return std::move(first_); }
 

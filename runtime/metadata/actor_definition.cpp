@@ -265,7 +265,7 @@ result<actor_definition> parse_actor(std::string name, const actor_configs& conf
                                             + std::to_string(actor_definition_max_bytes) + " bytes");
     auto* option = find_actor_option(key);
     if (!option)
-      return tl::unexpected(unknown_actor_option(key, true, value));
+      return std::unexpected(unknown_actor_option(key, true, value));
     if (auto valid = validate_value(*option, value); !valid)
       return fail(std::move(valid));
     if (key.starts_with(actor_option_prefix))

@@ -20,7 +20,7 @@ namespace troupe::metadata {
 
 namespace {
 
-tl::unexpected<error> contradiction(const char* what, std::string_view name) {
+std::unexpected<error> contradiction(const char* what, std::string_view name) {
   return fail(errc::corrupt, std::string{"metadata log: "} + what + " " + std::string{name});
 }
 

@@ -61,7 +61,7 @@ result<void> validate(const link_settings& settings) {
   if (settings.replication_factor != -1)
     all.add(in_range("the replication factor", settings.replication_factor, 1, INT16_MAX));
   all.add(in_range("the sync interval in ms", settings.sync_interval_ms, 100, hour_ms));
-  return all.outcome().map_error([](const error& why) { return error{errc::invalid_request, why.detail}; });
+  return all.outcome().transform_error([](const error& why) { return error{errc::invalid_request, why.detail}; });
 }
 
 name_filter::name_filter(const std::vector<std::string>& included, const std::vector<std::string>& excluded) {

@@ -78,7 +78,7 @@ result<std::size_t> stream::read(const std::function<void(std::string_view)>& de
   const std::string_view placed{room.data(), std::min(size, room.size())};
   const std::string_view data{buffer.data(), size - placed.size()};
   if (tls_)
-    return tls_->receive(data, deliver).map([size] { return size; });
+    return tls_->receive(data, deliver).transform([size] { return size; });
   for (auto part : {placed, data})
     if (!part.empty())
       deliver(part);

@@ -22,8 +22,8 @@ std::string last_reason() {
   return reason ? reason : "unknown OpenSSL error";
 }
 
-tl::unexpected<error> bad_source(const tls_settings& settings, const std::string& what, const std::string& source,
-                                 const std::string& cause) {
+std::unexpected<error> bad_source(const tls_settings& settings, const std::string& what, const std::string& source,
+                                  const std::string& cause) {
   const auto* hint = cause.ends_with("password") ? "" : " (`troupe cert` creates these files)";
   return fail(errc::invalid_argument, "cannot read the " + what + " of " + settings.owner + " from "
                                           + (is_pem_text(source) ? "the configuration" : source) + ": " + cause + hint);
@@ -200,7 +200,7 @@ result<bool> tls_context::reload() const {
   std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_method()), SSL_CTX_free};
   auto expiry_s = configure(context.get(), settings_, context_ != nullptr);
   if (expiry_s && context_)
-    expiry_s = check_keeps_hosts(context_.get(), context.get(), settings_).map([&] { return *expiry_s; });
+    expiry_s = check_keeps_hosts(context_.get(), context.get(), settings_).transform([&] { return *expiry_s; });
   ERR_clear_error();
   retry_at_s_ = expiry_s || !context_ ? INT64_MAX : next_attempt_s(settings_, now_s);
   if (!expiry_s && !has_changed)

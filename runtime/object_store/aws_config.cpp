@@ -46,7 +46,7 @@ result<void> read_aws_file(aws_config& config, const char* variable, const std::
   if (std::error_code ignored; !std::filesystem::exists(path, ignored))
     return {};
   config.files += (config.files.empty() ? "" : " and ") + path;
-  return security::read_small_file(path).map(
+  return security::read_small_file(path).transform(
       [&](const std::string& text) { config.profiles.read(text, name == "config"); });
 }
 
@@ -128,7 +128,7 @@ aws_profile aws_profiles::operator[](const std::string& name) const {
   return found == sections.end() ? aws_profile{} : found->second;
 }
 
-tl::unexpected<error> aws_setting::invalid(const std::string& advice) const {
+std::unexpected<error> aws_setting::invalid(const std::string& advice) const {
   return fail(errc::invalid_config, origin + " is '" + printable(value) + "': " + advice);
 }
 
@@ -165,7 +165,7 @@ result<aws_config> aws_config::load(environment variable) {
   if (auto services = profile_setting(config, "services");
       !services.value.empty() && config.profiles["services " + services.value].values.empty())
     return services.invalid("there is no such [services] section in " + config.files);
-  return check_aws_choices(config).map([&] { return std::move(config); });
+  return check_aws_choices(config).transform([&] { return std::move(config); });
 }
 
 aws_setting aws_config::get(const std::string& key) const {
@@ -182,7 +182,7 @@ result<std::string> aws_config::region(const std::string& fallback) const {
   auto set =
       get(variable("AWS_REGION").empty() && !variable("AWS_DEFAULT_REGION").empty() ? "default_region" : "region");
   if (!set.value.empty() && !is_plain_name(set.value))
-    return fail(errc::invalid_argument, set.invalid("use a name such as us-east-1").value().detail);
+    return fail(errc::invalid_argument, set.invalid("use a name such as us-east-1").error().detail);
   return set.value.empty() ? fallback : set.value;
 }
 

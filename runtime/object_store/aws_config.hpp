@@ -35,7 +35,7 @@ struct aws_setting {
   std::string origin{}; ///< where an operator corrects it
 
   /// errc::invalid_config, with the origin and the value.
-  tl::unexpected<error> invalid(const std::string& advice) const;
+  std::unexpected<error> invalid(const std::string& advice) const;
   /// Nothing if it is not set. Fails unless it is from 1 to `max`.
   result<std::optional<int>> number(int max) const;
 };

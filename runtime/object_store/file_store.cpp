@@ -81,7 +81,7 @@ private:
     pool.post({std::move(run), std::move(finish), milliseconds{size_bytes / mount_speed_min_bytes_per_ms}});
   }
 
-  tl::unexpected<error> timed_out() const {
+  std::unexpected<error> timed_out() const {
     return fail(errc::timed_out, "no progress at " + root_ + " within object_store_timeout_ms ("
                                      + std::to_string(timeout_.count()) + "): check its mount");
   }

@@ -28,7 +28,7 @@ bool is_absent(std::error_code code) {
   return code == std::errc::no_such_file_or_directory || code == std::errc::not_a_directory;
 }
 
-tl::unexpected<error> file_failure(std::error_code code, const std::string& operation, const std::string& path) {
+std::unexpected<error> file_failure(std::error_code code, const std::string& operation, const std::string& path) {
   return fail(storage::posix_error_code(code.value()), operation + ' ' + path + ": " + code.message());
 }
 
@@ -177,7 +177,7 @@ result<bytes> object_directory::get(const std::string& key, std::optional<byte_r
   return (*file)
       ->read_at(wanted.position, content.mutable_data(), content.size())
       .and_then([&](std::size_t read) { return check_range(path, wanted, wanted.position + read); })
-      .map([&] { return content; });
+      .transform([&] { return content; });
 }
 
 result<object_directory::folder_content> object_directory::read_folder(const std::string& folder, const progress& step,

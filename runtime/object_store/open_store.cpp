@@ -107,7 +107,7 @@ result<void> check_credentials_file(const store_settings& settings) {
       || (settings.credentials != "auto" && settings.credentials != "file"))
     return {};
   return obtain_credentials({"file", settings.credentials_file, settings.region, process_variable, nullptr})
-      .map([](const auto&) {});
+      .transform([](const auto&) {});
 }
 
 result<std::shared_ptr<object_store>> open_store(const store_settings& settings) {

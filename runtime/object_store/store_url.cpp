@@ -13,7 +13,7 @@ std::string_view without_trailing_slashes(std::string_view text) {
 }
 
 /// A secret key may contain slashes, so everything before the last '@' is hidden.
-tl::unexpected<error> invalid_url(std::string_view option, std::string_view url, std::string_view advice) {
+std::unexpected<error> invalid_url(std::string_view option, std::string_view url, std::string_view advice) {
   url = url.substr(0, url.find('?'));
   auto at = url.rfind('@');
   auto shown = at == std::string_view::npos ? printable(url) : "(hidden)" + printable(url.substr(at));

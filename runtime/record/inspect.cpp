@@ -27,7 +27,7 @@ result<void> visit_positions(const batch_view& batch, decompression_budget& budg
       return {};
   }
   if (scan->error().code != errc::none)
-    return tl::unexpected<error>(scan->error());
+    return std::unexpected<error>(scan->error());
   return {};
 }
 

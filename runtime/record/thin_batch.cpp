@@ -76,7 +76,7 @@ result<thinned_batch> thin_batch(const batch_view& batch,
   kept.insert(kept.end(), run.begin(), run.end());
   // Only a batch that is large already shows that the cluster's metadata.version allows large ones.
   auto max_bytes = batch.size() > limits::batch_max_bytes ? limits::large_batch_max_bytes : limits::batch_max_bytes;
-  return rebuilt(batch, std::move(kept), out.record_count, newest, max_bytes).map([&](bytes data) {
+  return rebuilt(batch, std::move(kept), out.record_count, newest, max_bytes).transform([&](bytes data) {
     out.data = std::move(data);
     return std::move(out);
   });

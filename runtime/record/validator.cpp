@@ -9,7 +9,7 @@ namespace troupe::record {
 
 namespace {
 
-tl::unexpected<error> invalid(std::string why) { return fail(errc::invalid_record, std::move(why)); }
+std::unexpected<error> invalid(std::string why) { return fail(errc::invalid_record, std::move(why)); }
 
 /// The structure, and that there is nothing but one batch.
 result<batch_view> only_batch(std::string_view data) {
@@ -19,7 +19,7 @@ result<batch_view> only_batch(std::string_view data) {
     // A client that sees CORRUPT_MESSAGE sends the same again; these will never become right.
     if (why.code == errc::end_of_input || why.code == errc::unsupported_version)
       why.code = errc::invalid_record;
-    return tl::unexpected<error>(std::move(why));
+    return std::unexpected<error>(std::move(why));
   }
   if (batch->size() != data.size())
     return invalid(std::to_string(data.size() - batch->size()) + " trailing bytes; only one batch is allowed");
@@ -102,7 +102,7 @@ public:
         refuse(index, errc::invalid_timestamp);
     }
     if (scan.error().code != errc::none)
-      return tl::unexpected<error>(scan.error());
+      return std::unexpected<error>(scan.error());
     if (index != count)
       return invalid(std::to_string(index) + " records instead of " + std::to_string(count));
     return verdict();

@@ -24,7 +24,7 @@ result<void> remove_marker(storage::file_system& fs, const std::string& director
   auto path = marker_path(directory, which);
   auto there = fs.exists(path);
   if (!there || !*there)
-    return there.map([](bool) {});
+    return there.transform([](bool) {});
   return fs.remove(path).and_then([&] { return fs.sync_directory(directory); });
 }
 
@@ -33,7 +33,7 @@ result<std::optional<cluster_lineage>> read_marker(storage::file_system& fs, con
   auto content = storage::read_file(fs, marker_path(directory, which), limits::kib);
   if (!content && content.error() == errc::not_found)
     return std::nullopt;
-  return content.map([](const std::string& text) { return std::optional{cluster_lineage::parse(text)}; });
+  return content.transform([](const std::string& text) { return std::optional{cluster_lineage::parse(text)}; });
 }
 
 std::string fenced_message(const cluster_lineage& successor) {

@@ -36,7 +36,7 @@ result<locked_directory> lock_directory(storage::file_system& fs, const std::str
     return fail(errc::in_use, directory + " is in use: stop node " + std::to_string(node.value()) + " first");
   if (!lock)
     return fail(std::move(lock));
-  return read_marker(fs, directory, marker::fenced).map([&](auto fenced_by) {
+  return read_marker(fs, directory, marker::fenced).transform([&](auto fenced_by) {
     return locked_directory{std::move(*lock), cluster_lineage::parse(meta->cluster_id), std::move(fenced_by)};
   });
 }
@@ -58,19 +58,23 @@ result<void> replay_snapshot(const storage::durable_snapshot& snapshot, replayed
   }
   if (snapshot.payload.empty())
     return {};
-  return metadata::decode_snapshot(snapshot.payload.view()).map([&](auto image) { into.image = std::move(image); });
+  return metadata::decode_snapshot(snapshot.payload.view()).transform([&](auto image) {
+    into.image = std::move(image);
+  });
 }
 
 result<void> replay_entry(const storage::durable_entry& entry, replayed_log& into) {
   if (entry.kind == static_cast<std::uint8_t>(raft::entry_kind::members))
-    return raft::decode_membership(entry.payload.view()).map([&](auto members) { into.members = std::move(members); });
+    return raft::decode_membership(entry.payload.view()).transform([&](auto members) {
+      into.members = std::move(members);
+    });
   if (entry.payload.empty())
     return {};
   return metadata::decode(entry.payload.view())
       .and_then([&](const std::vector<metadata::record>& records) {
         return metadata::apply(into.image, records, metadata::metadata_version{entry.index});
       })
-      .map([&](metadata::applied next) { into.image = std::move(next.image); });
+      .transform([&](metadata::applied next) { into.image = std::move(next.image); });
 }
 
 /// The snapshot, and the entries up to `end_index` or to the first bad one.
@@ -91,7 +95,7 @@ result<replayed_log> replay_log(const storage::durable_log::opened& stored, std:
     else if (has_records)
       log.rest->entries.push_back({at, entry.payload, raft::entry_kind::data});
   }
-  return done.map([&] { return std::move(log); });
+  return done.transform([&] { return std::move(log); });
 }
 
 result<void> store_lineage(storage::file_system& fs, const std::string& directory, const cluster_lineage& lineage) {
@@ -199,7 +203,7 @@ result<metadata::image_ptr> read_stored_metadata(storage::file_system& fs, const
     return fail(std::move(locked));
   return storage::durable_log::read(fs, log_directory(directory))
       .and_then([](const storage::durable_log::opened& stored) { return replay_log(stored); })
-      .map([](const replayed_log& log) { return log.image; });
+      .transform([](const replayed_log& log) { return log.image; });
 }
 
 result<recovery_plan> plan_recovery(storage::file_system& fs, const std::string& directory, node_id node,
@@ -264,11 +268,11 @@ result<void> rejoin(storage::file_system& fs, const rejoin_plan& plan) {
   if (plan.is_done)
     return {};
   auto path = log_directory(plan.directory);
-  auto noted = plan.unassigned.empty()
-                   ? result<void>{}
-                   : storage::write_file_atomically(
-                       fs, directories::unassigned_path(plan.directory),
-                       directories::encode_catalog({{.id = {}, .path = plan.directory, .replicas = plan.unassigned}}));
+  result<void> noted;
+  if (!plan.unassigned.empty())
+    noted = storage::write_file_atomically(
+        fs, directories::unassigned_path(plan.directory),
+        directories::encode_catalog({{.id = {}, .path = plan.directory, .replicas = plan.unassigned}}));
   return noted.and_then([&] { return fs.remove_all(path); })
       .and_then([&] { return fs.sync_directory(plan.directory); })
       .and_then([&] { return storage::durable_log::open(fs, {.directory = path}); })

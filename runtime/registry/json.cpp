@@ -18,7 +18,7 @@ json take_member(json& object, const char* name) {
   return value;
 }
 
-tl::unexpected<error> wrong_type(const char* name, const char* wanted) {
+std::unexpected<error> wrong_type(const char* name, const char* wanted) {
   return fail(errc::malformed, '"' + std::string{name} + "\" must be " + wanted);
 }
 

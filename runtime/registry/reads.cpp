@@ -24,7 +24,7 @@ bool is_listed(const route_call& call, bool is_deleted) {
   return call.flag("deletedOnly") ? is_deleted : !is_deleted || call.flag("deleted");
 }
 
-tl::unexpected<api_error> no_such_schema(const route_call& call) {
+std::unexpected<api_error> no_such_schema(const route_call& call) {
   return refuse(api_code::no_schema, "Schema " + cited(call.selector) + " not found");
 }
 
@@ -106,7 +106,7 @@ route_result list_versions(route_call& call) {
 }
 
 route_result formatted_version(const route_call& call, const stored_version& version) {
-  return formatted_text(call, version).map([&](std::string text) {
+  return formatted_text(call, version).transform([&](std::string text) {
     auto object = version_json(version);
     object["schema"] = std::move(text);
     return to_text(object);
@@ -151,7 +151,7 @@ route_result get_by_guid(route_call& call) {
 }
 
 route_result list_ids_of_guid(route_call& call) {
-  return schema_with_guid(call).map([](const stored_version* found) {
+  return schema_with_guid(call).transform([](const stored_version* found) {
     return to_text(json::array({{{"context", "."}, {"id", found->id}}}));
   });
 }

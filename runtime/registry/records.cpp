@@ -124,7 +124,7 @@ result<record_key> decode_key(std::string_view text) {
     return key;
   if (key.subject.empty())
     return fail(errc::malformed, "\"subject\" is missing");
-  return take_count(*object, "version").map([&](std::int32_t version) {
+  return take_count(*object, "version").transform([&](std::int32_t version) {
     key.version = version;
     return key;
   });

@@ -131,7 +131,7 @@ outcome<void> normalize(submission& sent, schema_loader& loader) {
   auto content = sent.content;
   content.text = (*sent.parsed)->normalized();
   std::ranges::sort(content.references);
-  return loader.parse(content).map([&](const schema::schema_ptr& parsed) {
+  return loader.parse(content).transform([&](const schema::schema_ptr& parsed) {
     if (schema::protobuf::nested_positions(*parsed) != sent.positions)
       return;
     sent.content.text = std::move(content.text);
@@ -228,12 +228,13 @@ route_result test_compatibility(route_call& call) {
       return {}; // it would be the first version
     return refuse(std::move(version));
   };
-  return (call.selector.empty() ? problems_in_subject(call, *sent, loader) : against_one()).map([&](const auto& found) {
-    json verdict{{"is_compatible", found.empty()}};
-    if (call.flag("verbose"))
-      verdict["messages"] = found;
-    return to_text(verdict);
-  });
+  return (call.selector.empty() ? problems_in_subject(call, *sent, loader) : against_one())
+      .transform([&](const auto& found) {
+        json verdict{{"is_compatible", found.empty()}};
+        if (call.flag("verbose"))
+          verdict["messages"] = found;
+        return to_text(verdict);
+      });
 }
 
 } // namespace troupe::registry

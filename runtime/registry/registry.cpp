@@ -34,7 +34,7 @@ route_result list_types(route_call& call) {
   auto check = [&](const std::string& subject) { return call.require(wanted->second, subject); };
   const auto allowed =
       wanted == operations.end() ? outcome<void>{} : unqualified(call.argument("subject")).and_then(check);
-  return allowed.map([] { return std::string{R"(["JSON","PROTOBUF","AVRO"])"}; });
+  return allowed.transform([] { return std::string{R"(["JSON","PROTOBUF","AVRO"])"}; });
 }
 
 constexpr route routes[] = {

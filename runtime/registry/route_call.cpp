@@ -123,7 +123,7 @@ outcome<const stored_version*> route_call::selected_version(bool with_deleted) c
   return found;
 }
 
-tl::unexpected<api_error> route_call::no_such_subject() const {
+std::unexpected<api_error> route_call::no_such_subject() const {
   return refuse(api_code::no_subject, "Subject " + cited(subject) + " not found.");
 }
 

@@ -14,15 +14,15 @@ struct api_error {
 };
 
 template <class T>
-using outcome = tl::expected<T, api_error>;
+using outcome = std::expected<T, api_error>;
 
-inline tl::unexpected<api_error> refuse(api_code code, std::string message) {
-  return tl::unexpected<api_error>{api_error{code, std::move(message)}};
+inline std::unexpected<api_error> refuse(api_code code, std::string message) {
+  return std::unexpected<api_error>{api_error{code, std::move(message)}};
 }
 
 template <class T>
-tl::unexpected<api_error> refuse(outcome<T>&& other) {
-  return tl::unexpected<api_error>{std::move(other).error()};
+std::unexpected<api_error> refuse(outcome<T>&& other) {
+  return std::unexpected<api_error>{std::move(other).error()};
 }
 
 /// A client's text in a message: in quotes, and shortened.
@@ -72,7 +72,7 @@ struct route_call {
 
   /// The version that `subject` and `selector` name. Errors: invalid_version, no_subject, no_version.
   outcome<const stored_version*> selected_version(bool with_deleted) const;
-  tl::unexpected<api_error> no_such_subject() const;
+  std::unexpected<api_error> no_such_subject() const;
 
   void write(const record_key& key, std::string_view value);
   void write_tombstones(const record_key& key);

@@ -110,7 +110,7 @@ result<void> state_editor::replay(std::string_view key, std::optional<std::strin
     remove(decoded);
     return {};
   };
-  return decode_key(key).and_then(apply).map_error([&](const error& why) {
+  return decode_key(key).and_then(apply).transform_error([&](const error& why) {
     return error{why.code, printable(key.substr(0, 200)) + ": " + why.detail};
   });
 }
@@ -134,16 +134,17 @@ void state_editor::note_spelling(const record_key& key, std::string_view spellin
 result<void> state_editor::put(const record_key& key, std::string_view value) {
   switch (key.type) {
   case record_type::schema:
-    return decode_version(key, value).map([&](stored_version version) { put_version(std::move(version)); });
+    return decode_version(key, value).transform([&](stored_version version) { put_version(std::move(version)); });
   case record_type::config:
-    return decode_config(value).map([&](stored_config config) { configs_.set(key.subject, std::move(config)); });
+    return decode_config(value).transform([&](stored_config config) { configs_.set(key.subject, std::move(config)); });
   case record_type::mode:
-    return decode_mode(value).map([&](std::string mode) { modes_.set(key.subject, std::move(mode)); });
+    return decode_mode(value).transform([&](std::string mode) { modes_.set(key.subject, std::move(mode)); });
   case record_type::delete_subject:
-    return decode_subject_deletion(value).map([&](std::int32_t last) { delete_subject(key.subject, last); });
+    return decode_subject_deletion(value).transform([&](std::int32_t last) { delete_subject(key.subject, last); });
   case record_type::noop:
     if (key.subject == highest_id_subject)
-      return decode_highest_id(value).map([&](auto id) { state_.highest_id_ = std::max(state_.highest_id_, id); });
+      return decode_highest_id(value).transform(
+          [&](auto id) { state_.highest_id_ = std::max(state_.highest_id_, id); });
     break;
   case record_type::clear_subject: // see preferably_live()
     break;

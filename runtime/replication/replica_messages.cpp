@@ -88,7 +88,7 @@ common_part read_common(read_cursor& in) {
   return common;
 }
 
-tl::unexpected<error> malformed(std::string what) { return fail(errc::malformed, "replication: " + what); }
+std::unexpected<error> malformed(std::string what) { return fail(errc::malformed, "replication: " + what); }
 
 result<replica_message> finish(const read_cursor& in, const common_part& common, replica_message message) {
   if (!in.ok())

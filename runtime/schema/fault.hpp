@@ -32,7 +32,7 @@ public:
 
   /// "root.field[3]: message".
   std::string describe(std::string_view root) const;
-  tl::unexpected<error> report(std::string_view root) const { return fail(code_, describe(root)); }
+  std::unexpected<error> report(std::string_view root) const { return fail(code_, describe(root)); }
 
 private:
   errc code_ = errc::none;

@@ -35,10 +35,10 @@ reply<std::string> failover::attempt(const endpoint& server, const request& call
     registry_error failure{{got.error().code, printable(got.error().detail)}};
     if (!failure.is_transient())
       failure.detail = "cannot use " + title_of(server) + ": " + failure.detail;
-    return tl::unexpected{failure};
+    return std::unexpected{failure};
   }
   if (got->status / 100 != 2)
-    return tl::unexpected{read_refusal(title_of(server), *got)};
+    return std::unexpected{read_refusal(title_of(server), *got)};
   return std::move(got->body);
 }
 
@@ -80,7 +80,7 @@ reply<std::string> failover::send(request call) const {
                 + failures[i]->detail;
   auto failure = failures[first].value();
   failure.detail = "the schema registry is unavailable: " + causes;
-  return tl::unexpected{failure};
+  return std::unexpected{failure};
 }
 
 } // namespace troupe::schema_client

@@ -32,7 +32,7 @@ std::optional<reply<known_schema_ptr>> lookup_cache::remembered(const std::strin
     }
   }
   if (is_outage())
-    return reply<known_schema_ptr>{tl::unexpected{*outage_}};
+    return reply<known_schema_ptr>{std::unexpected{*outage_}};
   return std::nullopt;
 }
 

@@ -53,14 +53,14 @@ registry_client::registry_client(std::vector<endpoint> endpoints, retry_options 
     : servers_(std::make_shared<failover>(std::move(endpoints), std::move(options))) {}
 
 result<registry_client> registry_client::connect(const http_settings& settings, retry_options options) {
-  return http_endpoints(settings).map([&](std::vector<endpoint> endpoints) {
+  return http_endpoints(settings).transform([&](std::vector<endpoint> endpoints) {
     return registry_client{std::move(endpoints), std::move(options)};
   });
 }
 
 reply<std::vector<std::string>> registry_client::subjects(std::string_view prefix, with_deleted deleted) const {
   auto target = "/subjects" + query({{"subjectPrefix", prefix}, {"deleted", flag(deleted)}});
-  return servers_->send({"GET", target}).and_then(read_names).map([prefix](std::vector<std::string> names) {
+  return servers_->send({"GET", target}).and_then(read_names).transform([prefix](std::vector<std::string> names) {
     std::erase_if(names, [prefix](const auto& name) { return !name.starts_with(prefix); }); // some ignore the prefix
     std::ranges::sort(names);
     return names;
@@ -69,7 +69,7 @@ reply<std::vector<std::string>> registry_client::subjects(std::string_view prefi
 
 reply<std::vector<std::int32_t>> registry_client::versions(std::string_view subject, with_deleted deleted) const {
   auto target = subject_path(subject) + "/versions" + query({{"deleted", flag(deleted)}});
-  return servers_->send({"GET", target}).and_then(read_numbers).map([](std::vector<std::int32_t> numbers) {
+  return servers_->send({"GET", target}).and_then(read_numbers).transform([](std::vector<std::int32_t> numbers) {
     std::ranges::sort(numbers);
     return numbers;
   });
@@ -175,16 +175,16 @@ reply<schema::compatibility> registry_client::level(std::string_view subject) co
   auto found = servers_->send({"GET", config_path(subject) + "?defaultToGlobal=true"}).and_then(read_level);
   if (!subject.empty() && (is_missing(found) || (found && !*found)))
     found = own_level({});
-  return found.map([](auto set) { return set.value_or(schema::compatibility::backward); });
+  return found.transform([](auto set) { return set.value_or(schema::compatibility::backward); });
 }
 
 reply<void> registry_client::set_level(std::string_view subject, schema::compatibility value) const {
   auto body = R"({"compatibility":")" + std::string{name(value)} + "\"}";
-  return servers_->send({"PUT", config_path(subject), body}).map(discard);
+  return servers_->send({"PUT", config_path(subject), body}).transform(discard);
 }
 
 reply<void> registry_client::clear_level(std::string_view subject) const {
-  auto done = servers_->send({"DELETE", config_path(subject)}).map(discard);
+  auto done = servers_->send({"DELETE", config_path(subject)}).transform(discard);
   return is_missing(done) ? reply<void>{} : done;
 }
 

@@ -60,7 +60,7 @@ result<std::optional<security::client_security>> read_login(const std::string& p
   if (auto renamed = token_properties(all); renamed.contains("sasl.oauthbearer.token.endpoint.url")) {
     renamed["security.protocol"].value = "SASL_PLAINTEXT";
     renamed["sasl.mechanism"].value = "OAUTHBEARER";
-    return security::to_client_properties(path, renamed).map([](const security::client_properties& read) {
+    return security::to_client_properties(path, renamed).transform([](const security::client_properties& read) {
       return std::optional{read.security};
     });
   }

@@ -26,13 +26,13 @@ struct registry_error : error {
 
 /// Converts to result<T>.
 template <class T>
-using reply = tl::expected<T, registry_error>;
+using reply = std::expected<T, registry_error>;
 
 using troupe::fail;
 
 template <class T>
-tl::unexpected<registry_error> fail(reply<T>&& other) {
-  return tl::unexpected{std::move(other).error()};
+std::unexpected<registry_error> fail(reply<T>&& other) {
+  return std::unexpected{std::move(other).error()};
 }
 
 } // namespace troupe::schema_client

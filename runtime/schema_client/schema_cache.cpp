@@ -45,7 +45,7 @@ public:
 
   reply<known_schema_ptr> to_known(const reply<registered_schema>& found) {
     return found.and_then([this](const registered_schema& one) {
-      return parse(one.source).map([&](const schema::schema_ptr& parsed) {
+      return parse(one.source).transform([&](const schema::schema_ptr& parsed) {
         return std::make_shared<const known_schema>(known_schema{one.id, parsed});
       });
     });
@@ -80,7 +80,7 @@ private:
 };
 
 reply<std::string> known_schema::encode(std::string_view json, std::string_view message_name) const {
-  return as_reply(parsed->encode(json, message_name)).map([this](const std::string& payload) {
+  return as_reply(parsed->encode(json, message_name)).transform([this](const std::string& payload) {
     return schema::frame(id, payload);
   });
 }
@@ -114,11 +114,11 @@ reply<written_record> schema_cache::open(std::string_view data, std::optional<st
     return [=](known_schema_ptr writer) { return written_record{std::move(writer), rest, header_rest}; };
   };
   if (auto named = schema::unframe_guid(id_header.value_or("")))
-    return by_guid(schema::guid_text(named->guid)).map(record_of(data, named->rest));
+    return by_guid(schema::guid_text(named->guid)).transform(record_of(data, named->rest));
   if (auto named = schema::unframe(id_header.value_or("")))
-    return by_id(named->id).map(record_of(data, named->payload));
+    return by_id(named->id).transform(record_of(data, named->payload));
   if (auto named = schema::unframe(data))
-    return by_id(named->id).map(record_of(named->payload, {}));
+    return by_id(named->id).transform(record_of(named->payload, {}));
   return fail(errc::invalid_record, "it does not start with byte 0 and a schema id, and no header names its schema");
 }
 

@@ -123,7 +123,7 @@ result<acl_binding> normalize(acl_binding acl) {
   auto is_wildcard = acl.name == "*" && acl.pattern == acl_pattern::literal;
   if (acl.resource == acl_resource::topic && !is_wildcard && acl.name.find('*') != std::string::npos)
     return fail(errc::invalid_request, "'" + acl.name + "' matches no topic: use a prefixed ACL without the *");
-  return validate(acl).map([&] { return acl; });
+  return validate(acl).transform([&] { return acl; });
 }
 
 acl_filter exact_filter(const acl_binding& acl) {

@@ -241,7 +241,7 @@ private:
   /// Reads the file each time, because another program renews it.
   jwt_source token_in_file(const std::string& file) const {
     return [path = resolve(file)] {
-      return read_secret_file(path).map([](const secret& token) { return token.reveal(); });
+      return read_secret_file(path).transform([](const secret& token) { return token.reveal(); });
     };
   }
 

@@ -67,7 +67,7 @@ private:
     const auto allowed = setting(prefix + ".param.allowed.paths");
     if (type.ends_with(".DirectoryConfigProvider"))
       return file(path + '/' + key, allowed).and_then([&](const std::string& content) {
-        return parse_secret(content, path + '/' + key).map([](const secret& found) { return found.reveal(); });
+        return parse_secret(content, path + '/' + key).transform([](const secret& found) { return found.reveal(); });
       });
     if (!type.ends_with(".FileConfigProvider"))
       return fail(errc::invalid_config,

@@ -270,7 +270,7 @@ result<http_response> http_fetch(const http_request& request) {
                ? fail(errc::too_large, "the response is larger than " + std::to_string(body.max_bytes) + " bytes")
                : fail(errc::malformed, "cannot decode the response: " + transfer.cause(code));
   if (code != CURLE_OK && !has_bad_body)
-    return tl::unexpected{failure_of(code, transfer.cause(code))};
+    return std::unexpected{failure_of(code, transfer.cause(code))};
   if (char* target = nullptr;
       request.redirects_max > 0 && curl_easy_getinfo(handle, CURLINFO_REDIRECT_URL, &target) == CURLE_OK && target)
     return follow_redirect(handle, request, target);

@@ -25,7 +25,7 @@ using number_ptr = std::unique_ptr<BIGNUM, freed_by<BN_free>>;
 using extension_ptr = std::unique_ptr<X509_EXTENSION, freed_by<X509_EXTENSION_free>>;
 using general_names_ptr = std::unique_ptr<GENERAL_NAMES, freed_by<GENERAL_NAMES_free>>;
 
-inline tl::unexpected<error> openssl_failed(const std::string& what) {
+inline std::unexpected<error> openssl_failed(const std::string& what) {
   auto code = ERR_get_error();
   auto* why = ERR_reason_error_string(code);
   ERR_clear_error();

@@ -19,7 +19,7 @@ result<std::string> sasl_client::start() {
   if (settings_.mechanism == sasl_mechanism::oauthbearer) {
     if (!settings_.token)
       return fail(errc::authentication_failed, "OAUTHBEARER needs a token source");
-    return settings_.token().map([](const std::string& token) { return "n,,\1auth=Bearer " + token + "\1\1"; });
+    return settings_.token().transform([](const std::string& token) { return "n,,\1auth=Bearer " + token + "\1\1"; });
   }
   client_first_bare_ = "n=";
   for (auto c : settings_.username)

@@ -7,57 +7,24 @@
 #include "runtime/security/text.hpp"
 #include "runtime/security/token_signature.hpp"
 
-#include <jwt/jwt.hpp>
+#include <algorithm>
 
 namespace troupe::security {
 
 namespace {
 
-/// The parameters of jwt_object::verify. jwt::decode would fill them, but it rejects the type "at+jwt" (RFC 9068).
-struct expected_claims {
-  bool has_issuer = false;
-  std::string issuer = {};
-  bool has_aud = false;
-  std::string aud = {};
-  bool has_sub = false;
-  std::string sub = {};
-  std::uint32_t leeway = 0;
-  bool validate_iat = false;
-  bool validate_jti = false;
-};
-
-/// cpp-jwt's verdict on one claim of a token whose signature is already verified.
-template <class Value>
-bool is_valid_claim(const char* name, Value value, const expected_claims& expected = {}) {
-  jwt::jwt_object unsigned_claim;
-  unsigned_claim.add_claim(name, std::move(value));
-  return !unsigned_claim.verify(expected, jwt::params::algorithms({"none"}));
-}
-
-/// cpp-jwt reads the system clock, so the claim is restated relative to it, and again if the second changes meanwhile.
-bool is_valid_time(const char* name, std::int64_t time_ms, timestamp_ms now) {
-  auto system_s = [] { return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()); };
-  for (;;) {
-    auto begun_s = system_s();
-    auto valid = is_valid_claim(name, std::max<std::int64_t>(begun_s + time_ms / 1000 - now.value() / 1000, 0));
-    if (system_s() == begun_s)
-      return valid;
-  }
-}
-
-/// cpp-jwt compares one audience with one, while the token and the policy may both have lists.
+/// The token and the policy may both have lists.
 bool names_audience(const nlohmann::json& claims, const std::vector<std::string>& expected) {
   auto audience = claims.find("aud");
   if (audience == claims.end() || audience->is_object())
     return false;
   for (const auto& one : *audience) // iterating over a string visits the string itself
-    for (const auto& wanted : expected)
-      if (one.is_string() && is_valid_claim("aud", one.get<std::string>(), {.has_aud = true, .aud = wanted}))
-        return true;
+    if (one.is_string() && std::ranges::contains(expected, one.get<std::string>()))
+      return true;
   return false;
 }
 
-tl::unexpected<error> invalid_token(const std::string& why) {
+std::unexpected<error> invalid_token(const std::string& why) {
   return fail(errc::authentication_failed, "the token " + why);
 }
 
@@ -112,13 +79,12 @@ result<login> token_validator::validate(std::string_view token, timestamp_ms now
     return fail(std::move(payload));
   auto claims = parse_json(*payload);
   auto expires_ms = seconds_field_in_ms(claims, "exp");
-  // cpp-jwt accepts a token without "exp", and during the second of "exp", which RFC 7519 excludes.
-  if (!expires_ms || !is_valid_time("exp", *expires_ms + policy_.clock_skew_ms - 1000, now))
+  const auto has_come = [&](std::int64_t time_ms) { return time_ms / 1000 <= now.value() / 1000; };
+  if (!expires_ms || has_come(*expires_ms + policy_.clock_skew_ms)) // RFC 7519 excludes the second of "exp"
     return invalid_token(expires_ms ? "has expired" : "has no expiry time");
-  if (!is_valid_time("nbf", seconds_field_in_ms(claims, "nbf").value_or(0) - policy_.clock_skew_ms, now))
+  if (!has_come(seconds_field_in_ms(claims, "nbf").value_or(0) - policy_.clock_skew_ms))
     return invalid_token("is not valid yet");
-  if (policy_.issuer.empty()
-      || !is_valid_claim("iss", text_field(claims, "iss"), {.has_issuer = true, .issuer = policy_.issuer}))
+  if (policy_.issuer.empty() || text_field(claims, "iss") != policy_.issuer)
     return invalid_token("has the wrong issuer");
   // RFC 7519, and Kafka: a token that names an audience is for that audience only.
   if (policy_.audiences.empty() && claims.contains("aud") && !claims["aud"].empty())

@@ -190,8 +190,8 @@ simulated_file_system::verdict simulated_file_system::begin(std::string_view kin
   return {};
 }
 
-tl::unexpected<error> simulated_file_system::failed(const verdict& why, std::string_view kind,
-                                                    const std::string& path) const {
+std::unexpected<error> simulated_file_system::failed(const verdict& why, std::string_view kind,
+                                                     const std::string& path) const {
   note(static_cast<std::uint64_t>(why.code) + 1);
   return fail(why.code, std::string{kind} + " " + path + (off_ ? ": the machine is off" : ": injected"));
 }

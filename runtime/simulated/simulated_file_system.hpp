@@ -125,7 +125,7 @@ private:
   };
 
   verdict begin(std::string_view kind, const std::string& path, std::uint64_t a = 0, std::uint64_t b = 0) const;
-  tl::unexpected<error> failed(const verdict& why, std::string_view kind, const std::string& path) const;
+  std::unexpected<error> failed(const verdict& why, std::string_view kind, const std::string& path) const;
   void note(std::uint64_t value) const noexcept { trace_ = (trace_ ^ value) * 0x100000001b3ull; }
 
   node_ptr find(const std::string& path) const;

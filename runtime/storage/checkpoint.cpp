@@ -217,13 +217,14 @@ result<std::string> read_checkpoint_bytes(file_system& fs, const std::string& pa
   auto read_up_to = [&](std::uint64_t end) {
     auto from = content.size();
     content.resize(std::clamp<std::size_t>(end, from, checkpoint_max_bytes));
-    return (*opened)->read_at(from, content.data() + from, content.size() - from).map([&](std::size_t got) {
+    return (*opened)->read_at(from, content.data() + from, content.size() - from).transform([&](std::size_t got) {
       content.resize(from + got);
     });
   };
-  return read_up_to(checkpoint_header_size).and_then([&] { return (*opened)->size(); }).and_then(read_up_to).map([&] {
-    return std::move(content);
-  });
+  return read_up_to(checkpoint_header_size)
+      .and_then([&] { return (*opened)->size(); })
+      .and_then(read_up_to)
+      .transform([&] { return std::move(content); });
 }
 
 result<loaded_checkpoint> load_checkpoint_file(file_system& fs, const std::string& path, const topic_partition* only) {
@@ -323,7 +324,9 @@ result<void> write_checkpoint_file(file_system& fs, const std::string& directory
 }
 
 result<checkpoint> read_checkpoint_file(file_system& fs, const std::string& path) {
-  return load_checkpoint_file(fs, path, nullptr).map([](loaded_checkpoint&& found) { return std::move(found.state); });
+  return load_checkpoint_file(fs, path, nullptr).transform([](loaded_checkpoint&& found) {
+    return std::move(found.state);
+  });
 }
 
 result<loaded_checkpoint> load_checkpoint(file_system& fs, const std::string& directory, const topic_partition* only) {

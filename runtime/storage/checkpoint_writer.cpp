@@ -157,7 +157,7 @@ result<bool> settle_checkpoint(file_system& fs, const std::string& directory, co
         return is_copy ? sync_checkpoint_header(fs, other, header)
                        : remove_checkpoint_file(fs, other).and_then([&] { return fs.sync_directory(directory); });
       })
-      .map([&] { return !is_copy; });
+      .transform([&] { return !is_copy; });
 }
 
 } // namespace troupe::storage

@@ -53,7 +53,7 @@ result<void> prepare_journal(file_system& fs, data_directory_options& options, d
     return write_file_atomically(fs, damage_path(options.path), mismatch + '\n');
   };
   return place_journal(fs, options.journal, {options.journal_volume, options.fresh_directory_id, note})
-      .map([&](journal_options&& placed) {
+      .transform([&](journal_options&& placed) {
         options.journal = std::move(placed);
         if (options.journal.anchor && options.when_journal_placed)
           options.when_journal_placed(options.journal.directory);
@@ -139,7 +139,9 @@ private:
       known_ = std::move(newest->state);
       out_.report.damaged_checkpoint = newest->damage;
       is_incremental_ = checkpoint_fields::is_incremental(newest->header);
-      return settle_checkpoint(fs_, options_.path, *newest).map([this](bool lacks_copy) { lacks_copy_ = lacks_copy; });
+      return settle_checkpoint(fs_, options_.path, *newest).transform([this](bool lacks_copy) {
+        lacks_copy_ = lacks_copy;
+      });
     }
     if (newest.error().code != errc::not_found && newest.error().code != errc::corrupt)
       return fail(std::move(newest));
@@ -194,7 +196,7 @@ private:
     const auto was_used =
         meta.broker_epoch != 0 || (meta.lock_inode != 0 && !meta.is_extra) || !known_.partitions.empty();
     if (!has_files || *has_files || !was_used)
-      return has_files.map([](bool) {});
+      return has_files.transform([](bool) {});
     report("the journal of " + options_.path + " is gone, with the records that were not in segments yet");
     return note_damage();
   }

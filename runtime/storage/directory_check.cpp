@@ -108,7 +108,7 @@ result<known_directory> look_at(file_system& fs, const std::string& directory, c
   if (!newest && newest.error().code == errc::corrupt)
     report({"checkpoint", 0, newest.error().message()});
   if (!newest && (newest.error().code == errc::not_found || newest.error().code == errc::corrupt))
-    newest = load_checkpoint(fs, directory).map([](loaded_checkpoint&& found) { return std::move(found.state); });
+    newest = load_checkpoint(fs, directory).transform([](loaded_checkpoint&& found) { return std::move(found.state); });
   if (!newest && newest.error().code != errc::not_found && newest.error().code != errc::corrupt)
     return fail(std::move(newest));
   if (newest) {

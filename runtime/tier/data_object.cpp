@@ -45,7 +45,7 @@ result<footer> decode_footer(std::string_view data, const part& object) {
     if (end != object.end || position != object.data_bytes)
       in.fail();
   };
-  return decode_framed(footer_magic, data, read).map([&] { return std::move(found); });
+  return decode_framed(footer_magic, data, read).transform([&] { return std::move(found); });
 }
 
 result<void> verify_block(std::string_view data, const block& expected) {

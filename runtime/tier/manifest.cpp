@@ -155,7 +155,7 @@ result<manifest> decode_manifest(std::string_view data) {
       one.commits = in.number<std::uint8_t>() != 0;
     }
   };
-  return decode_framed(manifest_magic, data, read).map([&] { return std::move(found); });
+  return decode_framed(manifest_magic, data, read).transform([&] { return std::move(found); });
 }
 
 bytes encode_page(std::span<const part> objects) {
@@ -170,7 +170,7 @@ result<part_list> decode_page(std::string_view data, const part& entry, std::siz
         || found.back().end != entry.end)
       in.fail();
   };
-  return decode_framed(page_magic, data, read).map([&] { return std::move(found); });
+  return decode_framed(page_magic, data, read).transform([&] { return std::move(found); });
 }
 
 bytes encode_head(const metadata::tier_state& state) {
@@ -208,7 +208,7 @@ result<metadata::tier_state> decode_head(std::string_view data) {
     if (!found.is_valid())
       in.fail();
   };
-  return decode_framed(head_magic, data, read).map([&] { return std::move(found); });
+  return decode_framed(head_magic, data, read).transform([&] { return std::move(found); });
 }
 
 } // namespace troupe::tier

@@ -64,7 +64,7 @@ private:
 
   void finish(const result<void>& stored) {
     memory_.reset();
-    done_(stored.map([this] { return outcome_; }));
+    done_(stored.transform([this] { return outcome_; }));
   }
 
   objects::object_store& store_;

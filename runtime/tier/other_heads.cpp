@@ -9,7 +9,7 @@ namespace troupe::tier {
 void other_heads::refresh(objects::completion<void> done) {
   store_.list(heads_folder(folder_), [this, done = std::move(done)](const auto& listed) {
     if (!listed)
-      return done(tl::unexpected<error>{listed.error()});
+      return done(std::unexpected<error>{listed.error()});
     std::vector<std::string> others;
     own_highest_.clear();
     for (const auto& one : *listed)

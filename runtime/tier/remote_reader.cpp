@@ -12,7 +12,7 @@ constexpr int read_ahead_max = 8;
 
 template <class T>
 result<std::shared_ptr<const void>> shared(result<T> decoded) {
-  return std::move(decoded).map(
+  return std::move(decoded).transform(
       [](T&& value) { return std::shared_ptr<const void>{std::make_shared<const T>(std::move(value))}; });
 }
 
@@ -34,7 +34,7 @@ public:
   template <class T>
   attempt<T> outcome(T found) const {
     if (failure_ != errc::none)
-      return tl::unexpected<error>(failure_);
+      return std::unexpected<error>(failure_);
     return is_stopped_ ? std::nullopt : std::optional{std::move(found)};
   }
 
@@ -60,7 +60,7 @@ public:
     if (auto* found = owner_.blocks_.find(name))
       return found;
     return owner_.blocks_.load(name, how, [which](bytes data) {
-      return shared(verify_block(data.view(), which).map([&] { return std::move(data); }));
+      return shared(verify_block(data.view(), which).transform([&] { return std::move(data); }));
     });
   }
 

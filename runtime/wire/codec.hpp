@@ -38,7 +38,7 @@ result<T> decode(const bytes& body, api_version version) {
   T message;
   in.read_struct(message);
   if (!in.ok() || (in.remaining() != 0 && !detail::may_have_more<T>))
-    return tl::unexpected<error>(detail::decode_error(in, T::label, version));
+    return std::unexpected<error>(detail::decode_error(in, T::label, version));
   return message;
 }
 

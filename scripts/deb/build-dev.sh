@@ -24,12 +24,14 @@ Architecture: $(field Architecture)
 Maintainer: $(field Maintainer)
 Installed-Size: $(du -sk --apparent-size $root/usr | cut -f 1)
 Depends: $(scripts/install-dependencies.sh --list libraries | paste -sd ,)
-Suggests: troupe, cmake, librocksdb-dev, libpq5
+Suggests: troupe, librocksdb-dev, libpq5
 Section: libdevel
 Priority: optional
 Description: C++ library for actors and clients of the Troupe streaming platform
  Headers, static libraries and the CMake package for programs that produce and
  consume records, or run their own actors on the nodes of a Troupe cluster.
+ .
+ Such programs need GCC 16 and CMake 4.4.
 END
 (cd $root && find usr -type f | LC_ALL=C sort | xargs md5sum) > $root/DEBIAN/md5sums
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2> /dev/null || stat -c %Y CHANGELOG.md)} \

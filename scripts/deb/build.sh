@@ -5,6 +5,8 @@
 #   scripts/deb/build.sh      TROUPE_BIN=program to use another than build/release/troupe
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+# shellcheck source=scripts/dist/target.sh
+. scripts/dist/target.sh
 here=scripts/deb
 troupe=$(realpath "${TROUPE_BIN:-build/release/troupe}")
 out=build/deb
@@ -29,7 +31,9 @@ compressed() {
 }
 
 put 755 "$troupe" usr/bin/troupe
-strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root/usr/bin/troupe"
+for library in "${gcc_runtime[@]}"; do put 644 "$library" "usr/lib/troupe/${library##*/}"; done
+strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root/usr/bin/troupe" "$root"/usr/lib/troupe/*
+patchelf --set-rpath /usr/lib/troupe "$root/usr/bin/troupe" "$root"/usr/lib/troupe/*
 put 644 $here/troupe.toml etc/troupe/troupe.toml
 put 644 $here/troupe.service lib/systemd/system/troupe.service
 put 644 $here/troupe.sysusers usr/lib/sysusers.d/troupe.conf
@@ -50,7 +54,7 @@ printf 'troupe (%s) unstable; urgency=medium\n\n  * Built from the project itsel
 # dpkg-shlibdeps wants to stand beside a source package.
 mkdir -p "$out/debian"
 printf 'Source: troupe\n\nPackage: troupe\nArchitecture: any\n' > "$out/debian/control"
-depends=$(cd "$out" && dpkg-shlibdeps -O --warnings=0 root/usr/bin/troupe | sed -n 's/^shlibs:Depends=//p')
+depends=$(cd "$out" && dpkg-shlibdeps -O --warnings=0 root/usr/bin/troupe root/usr/lib/troupe/* | sed -n 's/^shlibs:Depends=//p')
 [ -n "$depends" ] || { echo "deb: dpkg-shlibdeps found no libraries" >&2; exit 1; }
 size=$(find "$root" -type f -not -path "$root/DEBIAN/*" -printf '%k\n' | awk '{ kib += $1 } END { print kib }')
 sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@DEPENDS@/$depends/" -e "s/@SIZE@/$size/" \

@@ -19,7 +19,7 @@ License: Apache-2.0; for the bundled libraries, see troupe/bundle/share/licenses
 Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux
 Classifier: Typing :: Typed
-Requires-Python: >=3.9
+Requires-Python: >=3.15
 """
 ENTRY_POINTS = """\
 [console_scripts]

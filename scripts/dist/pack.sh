@@ -28,17 +28,18 @@ for file in "${on_demand[@]}" "$legacy" "$locale" "$roots" "$zones"; do
 done
 needed=$(ldd "$program" "${on_demand[@]}" "$legacy")
 if grep 'not found' <<< "$needed" >&2; then fail "$1 needs libraries that are not installed"; fi
-mapfile -t libraries < <(grep -oP '=> \K/.+(?= \(0x)' <<< "$needed" | sort -u)
+mapfile -t libraries < <(grep -vF "$(printf '%s\n' "${gcc_runtime[@]##*/}")" <<< "$needed" | grep -oP '=> \K/.+(?= \(0x)' | sort -u)
 for file in "${on_demand[@]}"; do
   libraries+=("$system/$(readelf -d "$file" | grep -oP 'soname: \[\K[^]]+')")
 done
 
 mkdir "$root"
 mkdir "$root"/{bin,lib,libexec,share}
-"${compiler[@]}" -std=c++20 -Os -static -s -o "$root/bin/$name" "$source/scripts/dist/launcher.cpp"
+"${compiler[@]}" -std=c++23 -Os -static -s -o "$root/bin/$name" "$source/scripts/dist/launcher.cpp"
 install -s --strip-program="$strip" "$program" "$root/libexec/$name"
 install "$sysroot$loader" "$root/lib/$name" # top and pgrep show the loader's file name
 install -m 644 -t "$root/lib" "${libraries[@]}"
+install -m 644 -s --strip-program="$strip" -t "$root/lib" "${gcc_runtime[@]}"
 install -D -m 644 -t "$root/lib/ossl-modules" "$legacy"
 install -D -m 644 -t "$root/lib/locale/C.utf8" "$locale"
 awk 1 "$roots"/*.crt > "$root/share/ca-certificates.crt" # without the authorities that were added to this machine
@@ -62,4 +63,5 @@ install -D -m 644 "$source/scripts/deb/copyright" "$root/share/licenses/troupe"
 for package in "${packages[@]%:*}"; do
   install -m 644 "$sysroot/usr/share/doc/$package/copyright" "$root/share/licenses/$package"
 done
+install -m 644 "$sysroot/usr/share/doc/libstdc++6/copyright" "$root/share/licenses/gcc"
 cp -rL "$sysroot/usr/share/common-licenses" "$root/share/licenses"

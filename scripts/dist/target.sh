@@ -20,3 +20,5 @@ else
   strip='strip'
 fi
 multiarch=$("${compiler[@]}" -print-multiarch)
+# Newer than Debian's, so every package has a copy.
+gcc_runtime=("$("${compiler[@]}" -print-file-name=libstdc++.so.6)" "$("${compiler[@]}" -print-file-name=libgcc_s.so.1)")

@@ -1,7 +1,5 @@
 """The PEP 517 backend: builds the wheel with `make dist`, and installs no system package."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -29,7 +29,7 @@ class Measured:
     def count(self, variant: str) -> int:
         return max(map(len, self.runs.get(variant, {}).values()), default=0)
 
-    def add(self, more: "Measured") -> None:
+    def add(self, more: Measured) -> None:
         self.round_s |= more.round_s
         for variant, figures in more.runs.items():
             for key, values in figures.items():
@@ -44,7 +44,7 @@ class Results:
     start_s: dict[str, float] = dataclasses.field(default_factory=dict)  # What it took to prepare each section.
 
     @classmethod
-    def load(cls, path: pathlib.Path) -> "Results":
+    def load(cls, path: pathlib.Path) -> Results:
         try:
             saved = cls(**json.loads(path.read_text()))
             saved.rows = {name: Measured(**fields) for name, fields in saved.rows.items()}

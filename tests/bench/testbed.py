@@ -28,7 +28,7 @@ LEAD_IN_MAX_S = 120
 class NullBroker(node.Broker):
     """librdkafka's mock cluster as a process. It gets its topic at startup, so each topic has a new process."""
 
-    def start(self) -> "NullBroker":
+    def start(self) -> NullBroker:
         return self
 
     def create_topic(self, name: str, partitions: int = 1, configs: dict[str, str] | None = None) -> str:

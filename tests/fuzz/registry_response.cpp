@@ -21,6 +21,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                   read_id(text), read_schema(text), read_schemas(text), read_subject_versions(text), read_verdict(text),
                   read_level(text));
   for (auto status : {401, 404, 422, 500})
-    check_printable(reply<void>{tl::unexpected{read_refusal("server", {status, text})}});
+    check_printable(reply<void>{std::unexpected{read_refusal("server", {status, text})}});
   return 0;
 }

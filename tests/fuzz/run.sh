@@ -5,7 +5,7 @@
 #   tests/fuzz/run.sh [SECONDS [TARGET...]]      30 seconds for each, all targets
 #   FUZZ_SEED=1 tests/fuzz/run.sh                the same way each time, as far as time allows; else at random
 #
-# Needs clang-19 and libclang-rt-19-dev. New inputs that reach new code are kept in build/fuzz/corpus, not in the tree.
+# Needs clang-22 and libclang-rt-22-dev. New inputs that reach new code are kept in build/fuzz/corpus, not in the tree.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 seconds=${1:-30}
@@ -13,7 +13,7 @@ shift $(($# > 0 ? 1 : 0))
 build=build/fuzz
 
 # What a report needs to name a line, and no more: that takes a fifth off the time of a build.
-cmake -S . -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_BUILD_TYPE=RelWithDebInfo -DTROUPE_FUZZ=ON \
+cmake -S . -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_BUILD_TYPE=RelWithDebInfo -DTROUPE_FUZZ=ON \
   -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O1 -gline-tables-only -DNDEBUG' \
   -DTROUPE_SANITIZE=address,undefined -DCMAKE_CXX_FLAGS=-Wno-unknown-warning-option >/dev/null
 programs=("${@/#/fuzz-}")

@@ -21,7 +21,7 @@ DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = "runtime/"  # all of it but IMPURE, so that a new room is covered
 IMPURE = re.compile(
-    r"^runtime/(net|object_store)/|^runtime/base/(bundle|clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/(config_providers|token_validator)\.cpp$"
+    r"^runtime/(net|object_store)/|^runtime/base/(bundle|clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/config_providers\.cpp$"
     r"|^runtime/schema_client/failover\.cpp$|^runtime/base/worker_pool\."
 )
 BANNED_PURE = [

@@ -16,7 +16,7 @@ inline topology_request request_for_node(const overrides& changes, const std::st
 inline checked<node_options> named_or_only_node(checked<topology> all, const std::string& name,
                                                 const std::string& source) {
   if (!all)
-    return tl::unexpected(std::move(all.error()));
+    return std::unexpected(std::move(all.error()));
   if (auto* named = all->find(name))
     return *named;
   if (all->nodes.size() == 1)

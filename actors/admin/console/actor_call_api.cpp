@@ -37,7 +37,7 @@ result<json> post_actor_ask(api_call& call) {
   const auto connection = client_connection(call);
   return actor_calls{connection.access()}
       .ask(arguments.text("name"), arguments.text("key"), arguments.text("value"), message_options(call))
-      .map([](const std::string& reply) {
+      .transform([](const std::string& reply) {
         return json{{"reply", actor_entry_json({}, reply, whole_entry_max_bytes)["value"]}};
       });
 }
@@ -47,7 +47,7 @@ result<json> post_actor_tell(api_call& call) {
   const auto connection = client_connection(call);
   return actor_calls{connection.access()}
       .tell(arguments.text("name"), arguments.text("key"), arguments.text("value"), message_options(call))
-      .map(acknowledged);
+      .transform(acknowledged);
 }
 
 result<json> get_actor_entries(api_call& call) {
@@ -58,18 +58,18 @@ result<json> get_actor_entries(api_call& call) {
                              actor_call_timeout(call)};
   json out{{"entries", json::array()}, {"has_more", false}};
   if (arguments.flag("only_stores"))
-    return actors.stores(arguments.text("name"), options).map([](const auto& names) {
+    return actors.stores(arguments.text("name"), options).transform([](const auto& names) {
       return json{{"stores", names}};
     });
   if (arguments.has("key"))
-    return actors.get(arguments.text("name"), arguments.text("key"), options).map([&](const auto& found) {
+    return actors.get(arguments.text("name"), arguments.text("key"), options).transform([&](const auto& found) {
       if (found)
         out["entries"].push_back(actor_entry_json(arguments.text("key"), *found, whole_entry_max_bytes));
       return out;
     });
   const auto from = arguments.optional_text("from");
   const auto to = arguments.optional_text("to");
-  return actors.scan(arguments.text("name"), from, to, options).map([&](const auto& entries) {
+  return actors.scan(arguments.text("name"), from, to, options).transform([&](const auto& entries) {
     for (std::size_t i = 0; i < std::min(limit, entries.size()); ++i)
       out["entries"].push_back(actor_entry_json(entries[i].first, entries[i].second, listed_entry_max_bytes));
     out["has_more"] = entries.size() > limit;

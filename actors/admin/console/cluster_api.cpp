@@ -101,7 +101,7 @@ result<json> post_drain(api_call& call) {
   const auto is_dry_run = call.arguments.flag("dry_run");
   const auto done = admin_requests::set_drained(call.admin, {id}, IsDrained, is_dry_run);
   if (!done || !is_dry_run)
-    return done.map(acknowledged);
+    return done.transform(acknowledged);
   std::int64_t replicas = 0;
   call.image().for_each_topic([&](const metadata::topic& topic) {
     for (const auto& partition : topic.partitions)
@@ -120,7 +120,7 @@ result<json> get_node(api_call& call) {
 }
 
 result<json> get_traffic(api_call& call) {
-  return admin_requests::measure_client_traffic(call.admin, 1'000).map([](const auto& clients) {
+  return admin_requests::measure_client_traffic(call.admin, 1'000).transform([](const auto& clients) {
     auto rows = json::array();
     std::ranges::transform(clients, std::back_inserter(rows), admin_requests::client_traffic_json<json>);
     return json{{"clients", std::move(rows)}};
@@ -160,7 +160,7 @@ result<json> post_configs(api_call& call) {
   auto is_dry_run = call.arguments.flag("dry_run");
   auto altered = call.admin.alter_configs(resource, changes, is_dry_run).and_then(&admin_client::outcome::to_result);
   if (!altered || !is_dry_run)
-    return altered.map(acknowledged);
+    return altered.transform(acknowledged);
   // The user confirms the limits. The number of records beyond them rises with the clock.
   const auto before = call.admin.describe_configs(resource).value_or(std::vector<admin_client::config_entry>{});
   json effect{{"limits", operations::discard_warnings(changes, before)}};

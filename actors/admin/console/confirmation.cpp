@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view changed_plan_text = "nothing was changed, because the preview is out of date";
 
 result<json> preview_of(api_call& call) {
-  return call.request.route->handle(call).map([](json preview) {
+  return call.request.route->handle(call).transform([](json preview) {
     if (!preview.contains("plan") || !preview["plan"].contains("digest")) {
       auto digest = digest_of(preview);
       preview["plan"]["digest"] = std::move(digest);

@@ -31,10 +31,10 @@ result<operations::replay_report> pass_letters(api_call& call, bool is_queue, op
 result<std::string> dead_letter_topic_of(api_call& call, bool is_queue) {
   const auto name = call.arguments.text("name");
   if (!is_queue)
-    return admin_requests::find_actor(call.admin, name).map([](const auto& actor) {
+    return admin_requests::find_actor(call.admin, name).transform([](const auto& actor) {
       return actor.may_have_letters() ? metadata::letter_topic(actor) : std::string{};
     });
-  return call.admin.describe_configs({admin_client::resource_type::group, name}).map([](const auto& configs) {
+  return call.admin.describe_configs({admin_client::resource_type::group, name}).transform([](const auto& configs) {
     const auto found =
         std::ranges::find(configs, metadata::dead_letter_topic_config, &admin_client::config_entry::name);
     return found == configs.end() ? std::string{} : found->value.value_or("");
@@ -52,7 +52,7 @@ result<json> get_letters(api_call& call) {
   const auto is_queue = call.arguments.flag("queue");
   const auto topic = dead_letter_topic_of(call, is_queue);
   if (!topic)
-    return tl::unexpected{topic.error()};
+    return std::unexpected{topic.error()};
   auto letters = json::array();
   auto has_more = false;
   operations::replay_options options{.only_checks = true};
@@ -109,7 +109,7 @@ result<json> post_letters(api_call& call) {
   if (options.only_checks && is_queue && !Skips) {
     const auto others = operations::other_readers(call.admin, arguments.text("name"), report->written_topics);
     if (!others)
-      return tl::unexpected{others.error()};
+      return std::unexpected{others.error()};
     out["other_groups"] = *others;
   }
   if (options.only_checks) {
@@ -131,7 +131,7 @@ result<json> post_skip(api_call& call) {
                    ? admin_requests::control_actor(call.admin, name, admin_requests::actor_control::pause, true)
                    : admin_requests::skip_records(call.admin, name, records);
       })
-      .map(acknowledged);
+      .transform(acknowledged);
 }
 
 } // namespace

@@ -28,13 +28,13 @@ std::optional<std::int64_t> unless_negative(std::int64_t number) {
 result<group_positions> positions_of(api_call& call, const admin_client::group_listing& group) {
   group_positions all;
   if (group.is_share())
-    return call.admin.share_offsets(group.name).map([&](const admin_client::share_positions& found) {
+    return call.admin.share_offsets(group.name).transform([&](const admin_client::share_positions& found) {
       for (const auto& [topic, partitions] : found)
         for (const auto& [partition, position] : partitions)
           all[topic][partition] = {unless_negative(position.start.value()), unless_negative(position.lag)};
       return all;
     });
-  return call.admin.committed_offsets(group.name).map([&](const admin_client::topic_offsets& found) {
+  return call.admin.committed_offsets(group.name).transform([&](const admin_client::topic_offsets& found) {
     for (const auto& [topic, partitions] : found)
       for (const auto& [partition, next] : partitions) {
         const auto* log = call.stats().find(topic, partition.value());
@@ -210,18 +210,18 @@ result<json> post_reset(api_call& call) {
     for (const auto& [topic, offsets] : plan->after) {
       const auto described = call.admin.describe_topic(topic);
       if (!described)
-        return tl::unexpected{described.error()};
+        return std::unexpected{described.error()};
       out["topic_ids"][topic] = described->id.to_string();
       out["plan"]["offsets"][topic] = offsets_json(offsets);
     }
   }
-  return plan->apply(call.admin, arguments.flag("dry_run")).map([&] { return std::move(out); });
+  return plan->apply(call.admin, arguments.flag("dry_run")).transform([&] { return std::move(out); });
 }
 
 result<json> post_group_deletion(api_call& call) {
   auto name = call.arguments.text("name");
   const auto is_dry_run = call.arguments.flag("dry_run");
-  return operations::delete_group(call.admin, name, is_dry_run).map([&] {
+  return operations::delete_group(call.admin, name, is_dry_run).transform([&] {
     return is_dry_run ? json{{"warnings", operations::offset_discards(call.admin, name)}} : acknowledged();
   });
 }

@@ -21,7 +21,7 @@ admin_client impatient_link_client(const api_call& call) {
 
 result<json> get_links(api_call& call) {
   auto admin = impatient_link_client(call);
-  return admin_requests::describe_links(admin).map([](const mirror::overview& all) {
+  return admin_requests::describe_links(admin).transform([](const mirror::overview& all) {
     auto rows = json::array();
     for (const auto& link : all.links)
       rows.emplace_back(mirror::summary_json(mirror::status_of(all, link)));
@@ -32,7 +32,7 @@ result<json> get_links(api_call& call) {
 result<json> get_link(api_call& call) {
   auto admin = impatient_link_client(call);
   return admin_requests::describe_link(admin, std::string{call.arguments.text("name")})
-      .map([](const mirror::link_status& status) { return json(mirror::status_json(status)); });
+      .transform([](const mirror::link_status& status) { return json(mirror::status_json(status)); });
 }
 
 template <bool IsPaused>
@@ -43,7 +43,7 @@ result<json> post_link_pause(api_call& call) {
       .and_then([&](const auto& status) {
         return operations::set_link_paused(call.admin, link, status, IsPaused, call.arguments.flag("dry_run"));
       })
-      .map([](const auto&) { return acknowledged(); });
+      .transform([](const auto&) { return acknowledged(); });
 }
 
 /// Patterns are given one per line. A text without any must not select everything.
@@ -78,7 +78,7 @@ result<json> post_link(api_call& call) {
   return admin_requests::alter_link(
              call.admin, metadata::link_action::create,
              {.name = link->name, .settings = settings, .validate_only = arguments.flag("dry_run")})
-      .map(acknowledged);
+      .transform(acknowledged);
 }
 
 /// The source is checked in this request, even after a dry run. The topics become writable after the response.
@@ -105,7 +105,7 @@ result<json> post_promotion(api_call& call) {
   auto sent = plan->obstacles.empty() ? operations::request_closing(call.admin, *link, metadata::link_action::promote,
                                                                     plan->topics, is_dry_run)
                                       : result<void>{};
-  return sent.map([&] {
+  return sent.transform([&] {
     return json{{"topics", plan->topics},
                 {"problems", json(mirror::problems_json(plan->obstacles))},
                 {"notes", plan->notes},
@@ -123,7 +123,7 @@ result<json> post_failover(api_call& call) {
   auto sent = change.verdict;
   if (sent && !call.arguments.flag("dry_run"))
     sent = operations::request_closing(call.admin, *link, change.action, change.losses.topics, false);
-  return sent.map([&] {
+  return sent.transform([&] {
     return json{{"topics", change.losses.topics},
                 {"losses", json(operations::losses_json(change.losses))},
                 {"warnings",

@@ -34,7 +34,7 @@ public:
     for (const auto& topic : (*response_)->topics)
       for (const auto& one : topic.partitions)
         if (one.partition_index == partition.value())
-          return kafka_result(one.error_code).map([&] { return offset{one.offset}; });
+          return kafka_result(one.error_code).transform([&] { return offset{one.offset}; });
     return fail(errc::malformed, leader + ", did not list its offsets");
   }
 
@@ -57,7 +57,7 @@ struct leader_listings {
     auto end = ends.at(partition);
     auto start = end ? starts.at(partition) : end;
     // No start offset means that every record is older than the time.
-    return start.map([&](offset first) { return offset_range{first == no_offset ? *end : first, *end}; });
+    return start.transform([&](offset first) { return offset_range{first == no_offset ? *end : first, *end}; });
   }
 };
 

@@ -60,7 +60,7 @@ result<std::vector<client::record_batch>> fetch_batches(api_call& call, const ad
   if (!response)
     return fail(std::move(response));
   if (response->responses.empty())
-    return kafka_result(response->error_code).map([] { return std::vector<client::record_batch>{}; });
+    return kafka_result(response->error_code).transform([] { return std::vector<client::record_batch>{}; });
   const auto& data = response->responses.front().partitions.at(0);
   if (auto fetched = kafka_result(data.error_code); !fetched)
     return fail(std::move(fetched));
@@ -157,7 +157,7 @@ public:
   result<fetch_cache::batch_list> fetch(partition_id partition, offset from) {
     const auto leader = leader_of(*topic_, partition);
     if (auto known = timeouts_.find(leader); known != timeouts_.end())
-      return tl::unexpected<error>{known->second};
+      return std::unexpected<error>{known->second};
     const auto sent = std::chrono::steady_clock::now();
     auto batches = batches_from(*call_, *topic_, partition, from);
     if (!batches && batches.error() == errc::timed_out) {
@@ -327,8 +327,8 @@ result<json> post_record(api_call& call) {
     return fail(std::move(response));
   const auto& outcome = response->responses.at(0).partition_responses.at(0);
   return kafka_result(outcome.error_code, outcome.error_message)
-      .map_error(naming_permission(wire::api_key::produce))
-      .map([&] {
+      .transform_error(naming_permission(wire::api_key::produce))
+      .transform([&] {
         return json{{"partition", outcome.index}, {"offset", outcome.base_offset}};
       });
 }

@@ -52,13 +52,13 @@ record_matcher::decoding record_matcher::decode(const client::received_record& r
   if (!has_schema_registry(call_->request.environment) || !schema_client::has_schema_id(record, part))
     return std::nullopt;
   if (!schemas_)
-    schemas_ = registry_for(*call_).map([](const schema_client::registry_client& registry) {
+    schemas_ = registry_for(*call_).transform([](const schema_client::registry_client& registry) {
       return schema_client::schema_cache{registry, {.failure_ms = failed_lookup_ms}};
     });
   if (!*schemas_)
-    return decoding{std::in_place, tl::unexpect, schemas_->error()};
+    return decoding{std::in_place, std::unexpect, schemas_->error()};
   if (!call_->has_time())
-    return decoding{std::in_place, tl::unexpect, error{errc::timed_out, "looking up schemas took too long"}};
+    return decoding{std::in_place, std::unexpect, error{errc::timed_out, "looking up schemas took too long"}};
   if (!call_->request.environment.schemas && !call_->may_describe_cluster()) {
     const auto& schemas = **schemas_;
     auto data = (part == record_part::key ? record.key : record.value).value_or("");
@@ -66,7 +66,7 @@ record_matcher::decoding record_matcher::decode(const client::received_record& r
       return authorize(schemas.registry(), opened.writer->id);
     });
     if (!allowed)
-      return decoding{std::in_place, tl::unexpect, allowed.error()};
+      return decoding{std::in_place, std::unexpect, allowed.error()};
   }
   return schema_client::decode_part(**schemas_, record, part);
 }

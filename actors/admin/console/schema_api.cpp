@@ -138,7 +138,7 @@ result<json> post_schema(api_call& call) {
   if (call.arguments.flag("dry_run"))
     return registry->check_permission("register", subject)
         .and_then([&] { return operations::incompatibilities_of({subject}, {}, *source, *registry); })
-        .map([](const auto& messages) {
+        .transform([](const auto& messages) {
           return json{{"messages", messages}};
         });
   auto id = registry->register_schema(subject, *source);
@@ -165,7 +165,7 @@ result<json> post_subject_deletion(api_call& call) {
     what.chosen.version = call.arguments.integer("version");
   return editable_registry(call)
       .and_then([&](const auto& registry) { return operations::delete_schemas(what, registry); })
-      .map([](const auto& versions) {
+      .transform([](const auto& versions) {
         return json{{"versions", versions}};
       });
 }

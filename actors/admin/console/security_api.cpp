@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t acl_combinations_max = 1'000;
 
 result<json> get_users(api_call& call) {
-  return security_admin{call.admin}.list_users().map([](const auto& users) {
+  return security_admin{call.admin}.list_users().transform([](const auto& users) {
     auto rows = json::array();
     for (const auto& [user, info] : users)
       for (const auto& [hash, credential] : info.credentials)
@@ -44,10 +44,10 @@ json acls_json(const std::vector<security::acl_binding>& acls) {
   return {{"acls", std::move(rows)}};
 }
 
-result<json> get_acls(api_call& call) { return security_admin{call.admin}.list_acls().map(acls_json); }
+result<json> get_acls(api_call& call) { return security_admin{call.admin}.list_acls().transform(acls_json); }
 
 result<json> get_quotas(api_call& call) {
-  return security_admin{call.admin}.list_quotas().map([](const auto& quotas) {
+  return security_admin{call.admin}.list_quotas().transform([](const auto& quotas) {
     auto rows = json::array();
     for (const auto& [entity, values] : quotas)
       for (const auto& [type, value] : values)
@@ -77,12 +77,12 @@ result<json> post_user(api_call& call) {
     user.mechanisms.push_back(hash);
     user.iterations = std::max(user.iterations, credential.iterations);
   }
-  return operations::write_user(call.admin, user, password, call.arguments.flag("dry_run")).map(acknowledged);
+  return operations::write_user(call.admin, user, password, call.arguments.flag("dry_run")).transform(acknowledged);
 }
 
 result<json> post_user_deletion(api_call& call) {
   return operations::delete_user(call.admin, call.arguments.text("name"), call.arguments.flag("dry_run"))
-      .map(acknowledged);
+      .transform(acknowledged);
 }
 
 result<json> post_acls(api_call& call) {
@@ -133,7 +133,7 @@ result<json> post_acl_deletion(api_call& call) {
       wanted[std::string{field.name}] = call.arguments.text(field.name);
   for (const auto& acl : *acls)
     if (acl_json(acl) == wanted)
-      return operations::remove_acls(call.admin, {acl}, call.arguments.flag("dry_run")).map(acls_json);
+      return operations::remove_acls(call.admin, {acl}, call.arguments.flag("dry_run")).transform(acls_json);
   return fail(errc::not_found, "there is no such ACL");
 }
 
@@ -151,7 +151,7 @@ result<json> post_quota(api_call& call) {
       .and_then([&](const auto& change) {
         return security_admin{call.admin}.alter_quotas({change}, call.arguments.flag("dry_run"));
       })
-      .map(acknowledged);
+      .transform(acknowledged);
 }
 
 } // namespace

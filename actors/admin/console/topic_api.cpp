@@ -138,8 +138,8 @@ result<json> post_topic(api_call& call) {
     if (value)
       topic.configs[key] = *value;
   if (!arguments.flag("dry_run"))
-    return call.admin.create_topic(topic).map(acknowledged);
-  return call.admin.create_topics({topic}, true).and_then(only_outcome).map([&] {
+    return call.admin.create_topic(topic).transform(acknowledged);
+  return call.admin.create_topics({topic}, true).and_then(only_outcome).transform([&] {
     return json{{"warnings", operations::new_topic_warnings(configs)}};
   });
 }
@@ -149,11 +149,11 @@ result<json> post_topic_deletion(api_call& call) {
   if (!name)
     return fail(std::move(name));
   if (!call.arguments.flag("dry_run"))
-    return call.admin.delete_topic(*name).map(acknowledged);
+    return call.admin.delete_topic(*name).transform(acknowledged);
   const auto topic = call.admin.describe_topic(*name);
   return topic.and_then([&](const auto&) { return operations::expected_topic_deletions(call.admin, {*name}); })
       .and_then(only_outcome)
-      .map([&] {
+      .transform([&] {
         return json{{"topic_id", topic->id.to_string()}, {"warnings", operations::topic_discards(call.admin, *name)}};
       });
 }
@@ -210,7 +210,7 @@ result<json> post_partitions(api_call& call) {
   return changeable_topic(call).and_then([&](const std::string& name) {
     return operations::add_partitions(call.admin, name, count, is_dry_run)
         .and_then(&admin_client::outcome::to_result)
-        .map([&] {
+        .transform([&] {
           return is_dry_run ? json{{"warnings", operations::partition_discards(call.admin, name, count)}}
                             : acknowledged();
         });

@@ -93,12 +93,14 @@ void add_waiting_letters(api_call& call, const metadata::actor_definition& actor
 
 result<json> get_actor(api_call& call) {
   return admin_requests::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
-    return admin_requests::list_workers(call.admin).map(worker::with_record_text).map([&](const auto& workers) {
-      auto out =
-          actor_json(call, actor, workers, operations::actor_obstacles(actor, workers, full_disks_in(call.image())));
-      add_waiting_letters(call, actor, out);
-      return out;
-    });
+    return admin_requests::list_workers(call.admin)
+        .transform(worker::with_record_text)
+        .transform([&](const auto& workers) {
+          auto out = actor_json(call, actor, workers,
+                                operations::actor_obstacles(actor, workers, full_disks_in(call.image())));
+          add_waiting_letters(call, actor, out);
+          return out;
+        });
   });
 }
 
@@ -108,7 +110,7 @@ result<json> get_topology(api_call& call) {
   std::set<std::string> topics;
   auto actors = admin_requests::list_actors(call.admin);
   auto workers = actors.and_then([&](const auto&) { return admin_requests::list_workers(call.admin); })
-                     .map(worker::with_record_text);
+                     .transform(worker::with_record_text);
   out["node_names"] = json::object();
   if (workers)
     for (const auto& host : *workers)
@@ -148,7 +150,7 @@ result<json> get_topology(api_call& call) {
 template <admin_requests::actor_control Control>
 result<json> post_actor_control(api_call& call) {
   return admin_requests::control_actor(call.admin, call.arguments.text("name"), Control, call.arguments.flag("dry_run"))
-      .map(acknowledged);
+      .transform(acknowledged);
 }
 
 } // namespace

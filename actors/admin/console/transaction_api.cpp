@@ -39,8 +39,8 @@ result<json> post_abort(api_call& call) {
   const auto is_dry_run = call.arguments.flag("dry_run");
   const auto aborted = operations::abort_transaction(call.admin, id, is_dry_run);
   if (!aborted || !is_dry_run)
-    return aborted.map(acknowledged);
-  return call.admin.describe_transaction(id).map([](const admin_client::transaction_info& open) {
+    return aborted.transform(acknowledged);
+  return call.admin.describe_transaction(id).transform([](const admin_client::transaction_info& open) {
     return json{{"producer_id", open.producer.value()},
                 {"started_ms", open.start_time.value()},
                 {"partitions", partitions_json(open.partitions)}};

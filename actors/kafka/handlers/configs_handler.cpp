@@ -45,7 +45,7 @@ using described = result<std::vector<metadata::effective_config>>;
 
 described describe_topic(const operation_context& context, const std::string& name) {
   if (auto wrong = metadata::check_topic_name(name); wrong.code != errc::none)
-    return tl::unexpected<error>(std::move(wrong));
+    return std::unexpected<error>(std::move(wrong));
   auto& image = *context.view.image;
   auto* topic = image.find_topic(name);
   if (!topic)

@@ -23,7 +23,7 @@ result<void> normalize_quota_filter(wire::describe_client_quotas_request& filter
       component.match = net::canonical_ip(*component.match).value_or(*component.match);
     types.push_back({component.entity_type});
   }
-  return security::entity_from_wire(types).map([](const auto&) {});
+  return security::entity_from_wire(types).transform([](const auto&) {});
 }
 
 bool selects_entity(const wire::describe_client_quotas_request& filter,

@@ -216,7 +216,7 @@ private:
       message.batches = {outcome.value_or(bytes{})};
       caf::anon_send(caf::actor_cast<session_client>(to), std::move(message));
     };
-    auto confirm = [reply](const result<void>& outcome) { reply(outcome.map([] { return bytes{}; })); };
+    auto confirm = [reply](const result<void>& outcome) { reply(outcome.transform([] { return bytes{}; })); };
     if (is_reading_)
       store->get(source, std::nullopt, reply);
     else if (removes)

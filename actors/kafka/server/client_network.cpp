@@ -27,7 +27,7 @@ client_network::client_network(caf::actor_system& system, std::size_t network_th
 result<std::shared_ptr<client_network>> client_network::start(caf::actor_system& system, thread_counts counts) {
   std::shared_ptr<client_network> network{new client_network{system, counts.network}};
   network->logins_ = std::make_shared<login_queue>(turns_per_login_thread * std::max<std::size_t>(counts.login, 1));
-  return network->resize(0).and_then([&] { return network->login_.resize(counts.login); }).map([&] {
+  return network->resize(0).and_then([&] { return network->login_.resize(counts.login); }).transform([&] {
     network->accept_loop_ = network->network_.assign();
     return network;
   });

@@ -35,7 +35,9 @@ result<void> prepare(listener_actor* self) {
   }
   if (settings.network)
     return {};
-  return client_network::start(self->system(), {}).map([&](auto network) { settings.network = std::move(network); });
+  return client_network::start(self->system(), {}).transform([&](auto network) {
+    settings.network = std::move(network);
+  });
 }
 
 result<std::uint16_t> open(listener_actor* self) {

@@ -46,7 +46,7 @@ result<void> delete_with_state(admin_client& admin, const actor_deletion& plan) 
     return paused;
   return admin_requests::while_stopped(admin, name, delete_topics)
       .and_then([&] { return delete_actor_and_offsets(admin, name); })
-      .map_error([&](const error& why) {
+      .transform_error([&](const error& why) {
         const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
         const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
         return error{why.code, cause + "; the actor stays paused, so run the command again"};
@@ -73,7 +73,7 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
     else if (role != metadata::topic_role::failed) // many dead-letter topics have that name
       plan.unowned_topics.push_back(standing->topic->name);
   }
-  return (deletes_state ? check_no_other_user(admin, plan) : result<void>{}).map([&] { return std::move(plan); });
+  return (deletes_state ? check_no_other_user(admin, plan) : result<void>{}).transform([&] { return std::move(plan); });
 }
 
 result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& plan) {
@@ -96,7 +96,7 @@ result<std::string> run_actor_deletion(admin_client& admin, const actor_deletion
     return fail(retired.error().code, retired.error().detail + forced_deletion_hint(plan.actor.name));
   const auto deleted = plan.deletes_state ? delete_with_state(admin, plan)
                                           : admin_requests::delete_actor_definition(admin, plan.actor.name);
-  return deleted.map([&] { return retired ? std::string{} : retired.error().detail; });
+  return deleted.transform([&] { return retired ? std::string{} : retired.error().detail; });
 }
 
 result<void> delete_actor_and_offsets(admin_client& admin, const std::string& name) {

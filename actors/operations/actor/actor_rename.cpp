@@ -54,7 +54,7 @@ public:
               return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
             });
     if (!paused || is_dry_run)
-      return paused.map([&] { return was_paused; });
+      return paused.transform([&] { return was_paused; });
     return admin_requests::while_stopped(admin_, from_, [&] { return copy(*actor); })
         .and_then([&] {
           return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
@@ -68,7 +68,7 @@ public:
           return was_paused ? result<void>{}
                             : admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume);
         })
-        .map([&] { return was_paused; });
+        .transform([&] { return was_paused; });
   }
 
 private:
@@ -118,7 +118,7 @@ private:
       if (!replaced)
         return fail(std::move(replaced));
       if (!replaced->claimant.empty())
-        return tl::unexpected<error>(foreign_topic_error(*replaced, to_, role));
+        return std::unexpected<error>(foreign_topic_error(*replaced, to_, role));
       // What an earlier rename has left in a topic was copied then. check_new_name() has looked at the changelog.
       auto is_free = replaced->is == kind::foreign ? is_retired_topic(admin_, to_, role)
                                                    : result<bool>{replaced->is != kind::unverified};
@@ -264,7 +264,8 @@ private:
     if (!settings)
       return fail(std::move(settings));
     auto is_replaced = [&] {
-      return admin_.await_topic(name).map([&](const auto& topic) { return !*earlier || topic.id != (*earlier)->id; });
+      return admin_.await_topic(name).transform(
+          [&](const auto& topic) { return !*earlier || topic.id != (*earlier)->id; });
     };
     return (*earlier ? admin_.delete_topic(name) : result<void>{})
         .and_then([&] { return create_owned_topic(admin_, to_, role, *settings); })
@@ -290,7 +291,7 @@ private:
       return create_like(found, role);
     });
     if (!created || !*created)
-      return created.map([](const auto&) {});
+      return created.transform([](const auto&) {});
     write.new_topics.push_back(**created);
     auto add = [&](partition_id partition, const client::received_record& letter, bool /*can_be_sent*/) {
       auto copy =
@@ -300,7 +301,7 @@ private:
           header.value = bytes::copy_of(with_new_name(header.key, header.value->view()));
       write.records[(*created)->name].push_back(std::move(copy));
     };
-    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add}).map([](const auto&) {});
+    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add}).transform([](const auto&) {});
   }
 
   std::string with_new_name(std::string_view header, std::string_view value) const {
@@ -321,7 +322,7 @@ private:
       return create_like(found, role);
     });
     if (!created || !*created)
-      return created.map([](const auto&) {});
+      return created.transform([](const auto&) {});
     write.new_topics.push_back(**created);
     auto ends = application_support::settled_ends(admin_, old_topic);
     if (!ends)
@@ -363,7 +364,7 @@ private:
 } // namespace
 
 result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to, bool is_dry_run) {
-  return actor_rename{admin, from, to}.run(is_dry_run).map_error([&](const error& why) {
+  return actor_rename{admin, from, to}.run(is_dry_run).transform_error([&](const error& why) {
     return error{why.code, "cannot rename actor '" + from + "': " + why.detail};
   });
 }

@@ -66,7 +66,7 @@ result<replay_route> replay_route_of(admin_client& admin, const metadata::actor_
     return std::vector<std::string>(static_cast<std::size_t>(instances), actor.inputs.front());
   };
   return replay_route{metadata::owned_topic(actor.name, metadata::topic_role::replay),
-                      replay_partitions(admin, actor).map(first_input_for_each)};
+                      replay_partitions(admin, actor).transform(first_input_for_each)};
 }
 
 struct replay_target {
@@ -96,7 +96,7 @@ bool is_letter_of(const replay_target& actor, const client::received_record& let
 
 result<std::set<std::int64_t>> read_incarnations(admin_client& admin, const metadata::actor_definition& actor) {
   return admin_requests::find_incarnation(admin, actor.name).and_then([&](std::int64_t current) {
-    return fetch_group_commits(admin, actor.name, false).map([&](const client::offset_map& commits) {
+    return fetch_group_commits(admin, actor.name, false).transform([&](const client::offset_map& commits) {
       return worker::incarnations_of(current, actor.inputs, commits);
     });
   });
@@ -168,22 +168,22 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   if (actor.uses_failed_topic()) { // it is created for its first letter
     const auto found = application_support::topic_if_any(admin, metadata::letter_topic(actor));
     if (!found || !*found)
-      return found.map([](const auto&) { return replay_report{}; });
+      return found.transform([](const auto&) { return replay_report{}; });
     // The letters of a retired one have gone to the renamed actor.
     const auto standing = standing_of(admin, actor, metadata::topic_role::failed);
     if (!standing || !standing->is_actors())
-      return standing.map([](const auto&) { return replay_report{}; });
+      return standing.transform([](const auto&) { return replay_report{}; });
   }
   const auto incarnations = read_incarnations(admin, actor);
   if (!incarnations)
-    return tl::unexpected{incarnations.error()};
+    return std::unexpected{incarnations.error()};
   const auto& inputs = route.timer_inputs;
   const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
   auto copy = [&, now_ms = admin_requests::wall_ms_of(admin)](const auto& letter,
                                                               const auto& mark) -> result<letter_copy> {
     auto made = copy_for_actor({actor, mark, now_ms, timer_inputs, route.replay_topic, *incarnations}, letter);
     if (!inputs && made.skipped_as == &replay_report::timers) // only their letters need the permission for this lookup
-      return tl::unexpected{inputs.error()};
+      return std::unexpected{inputs.error()};
     return made;
   };
   letter_source source{metadata::letter_topic(actor), actor.name + "-replay", actor.name, copy, records_max};
@@ -236,7 +236,7 @@ struct queue_replay {
     if (at < (*starts)[origin.partition] || at >= (*ends)[origin.partition])
       return copy;
     auto take = [&](const client::received_record& job) { copy = copy_job(origin, job); };
-    return application_support::read_committed_records(admin, origin, at, at + 1, take).map([&] { return copy; });
+    return application_support::read_committed_records(admin, origin, at, at + 1, take).transform([&] { return copy; });
   }
 };
 
@@ -281,7 +281,7 @@ result<replay_report> replay_queue_letters(admin_client& admin, const std::strin
 }
 
 result<letter_count> count_queue_letters(admin_client& admin, const std::string& group, const letter_counting& how) {
-  return replay_jobs(admin, group, counting_options(how), counted_offsets_max).map(letter_count_of);
+  return replay_jobs(admin, group, counting_options(how), counted_offsets_max).transform(letter_count_of);
 }
 
 result<letter_count> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor,
@@ -291,7 +291,8 @@ result<letter_count> count_waiting_letters(admin_client& admin, const metadata::
   // The ACLs also hide a missing topic, and most actors never have a late record.
   if (actor.uses_failed_topic() && is_hidden_topic(admin, metadata::letter_topic(actor)))
     return letter_count{};
-  return replay_letters(admin, actor, counting_options(how), replay_route{}, counted_offsets_max).map(letter_count_of);
+  return replay_letters(admin, actor, counting_options(how), replay_route{}, counted_offsets_max)
+      .transform(letter_count_of);
 }
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks) {
@@ -301,7 +302,7 @@ result<replay_report> replay_dead_letters(admin_client& admin, const std::string
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, const replay_options& options) {
   return admin_requests::find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
     auto replay = [&](const replay_route& route) { return replay_letters(admin, actor, options, route); };
-    return replay_route_of(admin, actor).and_then(replay).map_error([&](const error& why) {
+    return replay_route_of(admin, actor).and_then(replay).transform_error([&](const error& why) {
       return error{why.code, "cannot replay the dead letters of actor '" + name + "': " + why.detail};
     });
   });

@@ -20,10 +20,11 @@ constexpr std::int64_t metadata_spread_ms = 1'200;
 
 result<void> grow_topic(admin_client& admin, const std::string& name, std::int32_t partitions) {
   auto has_all = [&] {
-    return admin.await_topic(name).map([&](const auto& topic) { return std::ssize(topic.partitions) >= partitions; });
+    return admin.await_topic(name).transform(
+        [&](const auto& topic) { return std::ssize(topic.partitions) >= partitions; });
   };
   if (const auto is_done = has_all(); !is_done || *is_done)
-    return is_done.map([](bool) {});
+    return is_done.transform([](bool) {});
   auto grown = admin.create_partitions({{name, partitions}}).and_then([](const admin_client::outcomes& all) {
     const auto& one = all.at(0); // a repeated request finds them there
     return one.code == wire::error_code::invalid_partitions && one.message.find("already") != std::string::npos
@@ -143,7 +144,8 @@ private:
       std::erase(earlier, name_);
       return earlier.empty() || !actors.at(name_).wait_for_upstream
                  ? result<void>{}
-                 : application_support::await_actors(admin_, earlier, upstream_patience_ms).map([](const auto&) {});
+                 : application_support::await_actors(admin_, earlier, upstream_patience_ms).transform([](const auto&) {
+                   });
     });
   }
 
@@ -213,7 +215,7 @@ private:
     if (may_assign && !*may_assign)
       return fail(errc::unsupported_version, "moving the state of a type without key_of() needs metadata.version 16: "
                                                  + std::string{metadata::finalize_upgrade_hint});
-    return may_assign.map([](bool) {});
+    return may_assign.transform([](bool) {});
   }
 
   /// The new instances start without state, and each record is handled where it arrives.
@@ -239,7 +241,7 @@ private:
       if (!standing)
         return fail(std::move(standing));
       if (standing->is == topic_standing::kind::foreign)
-        return tl::unexpected<error>(foreign_topic_error(*standing, name_, role));
+        return std::unexpected<error>(foreign_topic_error(*standing, name_, role));
     }
     return {};
   }
@@ -400,7 +402,7 @@ private:
       if (one.key)
         finder.add(one.offset, *one.key);
     };
-    return application_support::read_committed_records(admin_, input, from, stable_end, add).map([&] {
+    return application_support::read_committed_records(admin_, input, from, stable_end, add).transform([&] {
       if (former_ends.empty())
         return finder.cut().value_or(end);
       return finder.has_other_partitioner() ? from : finder.cut().value_or(std::max(from, stable_end));

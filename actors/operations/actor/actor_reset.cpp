@@ -60,7 +60,7 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
     return {};
   auto standing = standing_of(admin, actor, role);
   if (!standing || !standing->topic)
-    return standing.map([](const auto&) {});
+    return standing.transform([](const auto&) {});
   if (standing->is == topic_standing::kind::unverified && !plan.unverified_role)
     plan.unverified_role = role;
   if (!standing->is_actors()) {
@@ -76,7 +76,7 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
     plan.emptied_roles.push_back(role);
     return {};
   }
-  return admin_requests::settings_of_topic(admin, *standing->topic).map([&](admin_client::new_topic copy) {
+  return admin_requests::settings_of_topic(admin, *standing->topic).transform([&](admin_client::new_topic copy) {
     copy.partitions = instances.value_or(copy.partitions);
     plan.changelog = std::move(copy);
   });

@@ -108,7 +108,7 @@ result<void> retire_actor(admin_client& admin, const std::string& name) {
     return fail(std::move(actor));
   if (actor->is_queue() || !read_traits(admin, *actor).retires)
     return {};
-  return run_retirement(admin, std::move(*actor)).map_error([&](const error& why) {
+  return run_retirement(admin, std::move(*actor)).transform_error([&](const error& why) {
     return error{why.code, "actor '" + name + "' could not finish its work outside the cluster: " + why.detail};
   });
 }

@@ -49,7 +49,7 @@ result<void> add_recorded_versions(admin_client& admin, const std::string& name,
   const std::string topic{metadata::actor_history_topic_name};
   const auto found = application_support::topic_if_any(admin, topic);
   if (!found || !*found)
-    return found.map([](const auto&) {});
+    return found.transform([](const auto&) {});
   auto ends = admin.list_offsets(topic, admin_client::latest);
   if (!ends)
     return fail(std::move(ends));

@@ -58,7 +58,7 @@ result<bool> has_grants(admin_client& admin, const std::string& actor) {
   auto recorded = admin_requests::list_declarations(admin);
   if (!recorded && recorded.error() == errc::unsupported_version)
     return false;
-  return recorded.map([owner = metadata::actor_owner(actor)](const auto& entries) {
+  return recorded.transform([owner = metadata::actor_owner(actor)](const auto& entries) {
     return std::ranges::any_of(entries, [&](const auto& entry) { return entry.second.contains(owner); });
   });
 }

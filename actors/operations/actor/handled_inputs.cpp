@@ -49,7 +49,7 @@ result<void> visit_unhandled_records(admin_client& admin, const std::string& top
                                      bool is_repartition, const record_visitor& visit) {
   const auto found = application_support::topic_if_any(admin, topic);
   if (!found || !*found)
-    return found.map([](const auto&) {});
+    return found.transform([](const auto&) {});
   auto ends = admin.list_offsets(topic, admin_client::latest, true);
   auto starts = ends.and_then([&](const auto&) { return admin.list_offsets(topic, admin_client::earliest); });
   if (!starts)

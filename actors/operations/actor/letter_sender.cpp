@@ -110,7 +110,7 @@ public:
       const auto next = application_support::read_committed_chunk(run_.admin, letters_, from, until, replay_chunk_bytes)
                             .and_then([this](const application_support::batch_chunk& chunk) { return replay(chunk); });
       if (!next)
-        return tl::unexpected{next.error()};
+        return std::unexpected{next.error()};
       from = *next;
     }
     run_.report.is_complete &= from >= end_;
@@ -137,7 +137,7 @@ private:
     if (!std::exchange(has_passed_letters_, false) && pending_.empty())
       return next;
     const auto copies = std::exchange(pending_, {});
-    return open_destination(copies).and_then([&] { return send(copies, next); }).map([next] { return next; });
+    return open_destination(copies).and_then([&] { return send(copies, next); }).transform([next] { return next; });
   }
 
   result<void> open_destination(std::span<const pending_copy> copies) {
@@ -223,7 +223,7 @@ private:
     if (position.next < end_)
       position.metadata = to_metadata(mark_) + to_words(progress);
     transaction.offsets = [all = client::offset_map{{letters_, position}}](const auto&) { return all; };
-    return application_support::write_atomically(run_.admin, std::move(transaction)).map([&] {
+    return application_support::write_atomically(run_.admin, std::move(transaction)).transform([&] {
       committed_ = position;
       progress_ = progress;
     });
@@ -258,7 +258,7 @@ result<void> check_single_letters(admin_client& admin) {
   const auto is_supported = application_support::has_metadata_level(admin, metadata::metadata_level::single_letters);
   if (is_supported && !*is_supported)
     return fail(errc::unsupported_version, "a single dead letter can be selected only after `troupe cluster upgrade`");
-  return is_supported.map([](bool) {});
+  return is_supported.transform([](bool) {});
 }
 
 } // namespace

@@ -19,7 +19,7 @@ result<std::optional<std::string>> read_owner_value(admin_client& admin, const s
   const auto configs = admin.describe_configs({.name = topic});
   if (!configs && configs.error() == errc::permission_denied)
     return std::nullopt;
-  return configs.map([](const std::vector<admin_client::config_entry>& all) {
+  return configs.transform([](const std::vector<admin_client::config_entry>& all) {
     const auto owner = std::ranges::find(all, metadata::owner_key, &admin_client::config_entry::name);
     return std::optional{owner == all.end() ? std::string{} : owner->value.value_or("")};
   });
@@ -27,7 +27,7 @@ result<std::optional<std::string>> read_owner_value(admin_client& admin, const s
 
 /// Nothing for a user who may not describe the configs.
 result<std::optional<bool>> has_recorded_owner(admin_client& admin, const std::string& topic) {
-  return read_owner_value(admin, topic).map([](const std::optional<std::string>& value) {
+  return read_owner_value(admin, topic).transform([](const std::optional<std::string>& value) {
     return value ? std::optional{metadata::is_current_owner(*value)} : std::nullopt;
   });
 }
@@ -44,8 +44,8 @@ result<void> store_owner(admin_client& admin, const std::string& actor, metadata
                            validate_only);
 }
 
-tl::unexpected<error> hidden_topic_error(const std::string& operation, const std::string& topic,
-                                         const std::string& why) {
+std::unexpected<error> hidden_topic_error(const std::string& operation, const std::string& topic,
+                                          const std::string& why) {
   return fail(errc::permission_denied,
               "permission denied: this needs " + operation + " on the topic '" + topic + "', " + why);
 }
@@ -99,7 +99,7 @@ result<bool> may_have_replayed(admin_client& admin, const metadata::actor_defini
   // The commits in a hidden topic are hidden too. But the ACLs also hide a missing topic, as most NAME-failed are.
   if (is_hidden_topic(admin, letters))
     return !actor.uses_failed_topic();
-  return fetch_group_commits(admin, actor.name, false).map([&](const client::offset_map& commits) {
+  return fetch_group_commits(admin, actor.name, false).transform([&](const client::offset_map& commits) {
     return std::ranges::any_of(commits, [&](const auto& one) {
       return one.first.topic == letters
              && (one.second.next > offset{0} || !worker::parse_replay_progress(one.second.metadata).sent.empty());
@@ -112,7 +112,7 @@ result<void> check_may_see_replays(admin_client& admin, const metadata::actor_de
   const auto topic = metadata::owned_topic(actor.name, metadata::topic_role::replay);
   auto is_needed = may_have_replayed(admin, actor);
   if (!is_needed || !*is_needed)
-    return is_needed.map([](bool) {});
+    return is_needed.transform([](bool) {});
   const auto is_hidden = is_hidden_topic(admin, topic);
   const auto configs = admin.describe_configs({.name = topic});
   if (!is_hidden && (configs || configs.error() != errc::permission_denied))
@@ -212,11 +212,12 @@ result<topic_standing> standing_of(admin_client& admin, const metadata::actor_de
   if (is_hidden && role != metadata::topic_role::changelog)
     return topic_standing{topic_standing::kind::unknown};
   if (!topic || !*topic)
-    return topic.map([](const auto&) { return topic_standing{}; });
+    return topic.transform([](const auto&) { return topic_standing{}; });
   std::string claimant;
-  return judge_topic(admin, actor, {role, (*topic)->name, (*topic)->id}, claimant).map([&](topic_standing::kind is) {
-    return topic_standing{is, *topic, claimant};
-  });
+  return judge_topic(admin, actor, {role, (*topic)->name, (*topic)->id}, claimant)
+      .transform([&](topic_standing::kind is) {
+        return topic_standing{is, *topic, claimant};
+      });
 }
 
 error foreign_topic_error(const topic_standing& standing, const std::string& actor, metadata::topic_role role) {
@@ -250,9 +251,9 @@ result<void> retire_owned_topic(admin_client& admin, const std::string& actor, m
 }
 
 result<bool> is_retired_topic(admin_client& admin, const std::string& actor, metadata::topic_role role) {
-  return read_owner_value(admin, metadata::owned_topic(actor, role)).map([&](const std::optional<std::string>& value) {
-    return value == metadata::retired_owner_value(actor, role);
-  });
+  return read_owner_value(admin, metadata::owned_topic(actor, role))
+      .transform(
+          [&](const std::optional<std::string>& value) { return value == metadata::retired_owner_value(actor, role); });
 }
 
 result<void> create_owned_topic(admin_client& admin, const std::string& actor, metadata::topic_role role,
@@ -278,7 +279,7 @@ result<void> ensure_owned_topic(admin_client& admin, const std::string& actor, m
   if (!standing)
     return fail(std::move(standing));
   if (standing->is == topic_standing::kind::foreign)
-    return tl::unexpected<error>(foreign_topic_error(*standing, actor, role));
+    return std::unexpected<error>(foreign_topic_error(*standing, actor, role));
   result<void> done;
   if (!standing->topic)
     done = create_owned_topic(admin, actor, role, std::move(settings));
@@ -287,7 +288,7 @@ result<void> ensure_owned_topic(admin_client& admin, const std::string& actor, m
   if (standing->is == topic_standing::kind::unwritten)
     if (done = store_owner(admin, actor, role, false); !done && done.error() != errc::invalid_config)
       return fail(done.error().code, "cannot adopt topic '" + name + "': " + done.error().detail);
-  return admin.await_topic(name).map([](const auto&) {});
+  return admin.await_topic(name).transform([](const auto&) {});
 }
 
 result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::string& actor, const std::string& topic) {
@@ -318,7 +319,7 @@ result<topic_adoption> plan_topic_adoption(admin_client& admin, const std::strin
                                         {acl_operation::read, acl_resource::topic, topic},
                                         {acl_operation::write, acl_resource::topic, topic},
                                         {acl_operation::remove, acl_resource::topic, topic}});
-  return allowed.map([&] { return plan; });
+  return allowed.transform([&] { return plan; });
 }
 
 result<void> adopt_topic(admin_client& admin, const topic_adoption& plan) {

@@ -74,7 +74,7 @@ result<void> await_replay_reader(admin_client& admin, const metadata::actor_defi
 } // namespace
 
 result<std::int32_t> replay_partitions(admin_client& admin, const metadata::actor_definition& actor) {
-  return replay_topic_settings(admin, actor).map([](const auto& settings) { return settings.partitions; });
+  return replay_topic_settings(admin, actor).transform([](const auto& settings) { return settings.partitions; });
 }
 
 result<void> check_replay_topic_is_free(admin_client& admin, const metadata::actor_definition& actor) {
@@ -87,7 +87,7 @@ result<void> check_replay_topic_is_free(admin_client& admin, const metadata::act
   if (!standing)
     return fail(std::move(standing));
   if (standing->is == topic_standing::kind::foreign)
-    return tl::unexpected<error>(foreign_topic_error(*standing, actor.name, role));
+    return std::unexpected<error>(foreign_topic_error(*standing, actor.name, role));
   return {};
 }
 

@@ -73,7 +73,7 @@ result<handler_traits> check_resettable(admin_client& admin, const metadata::act
 }
 
 result<std::vector<repeat_receiver>> receivers_of(admin_client& admin, const std::string& name) {
-  return admin_requests::list_actors(admin).map([&](const admin_requests::actors_by_name& actors) {
+  return admin_requests::list_actors(admin).transform([&](const admin_requests::actors_by_name& actors) {
     worker::actor_graph graph;
     for (const auto& [other, actor] : actors)
       graph.add({.name = other, .inputs = actor.inputs, .outputs = actor.outputs, .tables = actor.tables});
@@ -253,7 +253,7 @@ key_set keys_without_inputs(const application_support::committed_state& state, c
 }
 
 result<bool> is_compacted_input(admin_client& admin, const std::string& topic) {
-  return admin.describe_configs({.name = topic}).map([](const auto& configs) {
+  return admin.describe_configs({.name = topic}).transform([](const auto& configs) {
     return std::ranges::any_of(configs, [](const auto& one) {
       return one.name == "cleanup.policy" && one.value.value_or("").find("compact") != std::string::npos;
     });
@@ -424,7 +424,7 @@ result<void> plan_without_state(admin_client& admin, selective_reset& plan, cons
 result<bool> has_state_by_key(admin_client& admin, const std::string& name, const handler_traits& traits) {
   if (!worker::may_store_by_key(traits) || traits.is_keyed())
     return worker::may_store_by_key(traits);
-  return read_selected_state(admin, name, {}, false).map([](const selected_state& state) {
+  return read_selected_state(admin, name, {}, false).transform([](const selected_state& state) {
     return state.has_handler_state || state.uses_event_time;
   });
 }
@@ -524,9 +524,9 @@ result<selective_reset> plan_selective_reset(admin_client& admin, const std::str
                            })
                            .and_then(plan_for);
   if (!planned)
-    return tl::unexpected{selective_reset_error(name, planned.error())};
+    return std::unexpected{selective_reset_error(name, planned.error())};
   if (plan.keys == 0 && plan.inputs->size() == 0)
-    return tl::unexpected{
+    return std::unexpected{
         selective_reset_error(name, {errc::not_found, "it has handled no such input that is still retained"})};
   return plan;
 }
@@ -557,7 +557,7 @@ result<selective_reset> run_selective_reset(admin_client& admin, selective_reset
                         .and_then([&] { return admin.await_topic(replay_topic_of(plan.actor)); })
                         .and_then(write);
   if (!done)
-    return tl::unexpected{selective_reset_error(name, done.error())};
+    return std::unexpected{selective_reset_error(name, done.error())};
   return plan;
 }
 

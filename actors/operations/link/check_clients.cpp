@@ -53,12 +53,12 @@ result<std::optional<std::size_t>> read_selected_offsets(link_check& check, cons
       longest = std::max(longest.value_or(0), size_bytes);
   };
   if (group.is_share())
-    return offsets_of_group(check.source, group).map([&](const admin_client::topic_offsets& starts) {
+    return offsets_of_group(check.source, group).transform([&](const admin_client::topic_offsets& starts) {
       for (const auto& [topic, partitions] : starts)
         take(topic, 0);
       return longest;
     });
-  return fetch_group_commits(check.source, group.name, false).map([&](const client::offset_map& commits) {
+  return fetch_group_commits(check.source, group.name, false).transform([&](const client::offset_map& commits) {
     for (const auto& [partition, commit] : commits)
       take(partition.topic, commit.metadata.size());
     return longest;
@@ -68,7 +68,7 @@ result<std::optional<std::size_t>> read_selected_offsets(link_check& check, cons
 /// `local`: this cluster's group of that name, or null.
 void check_group_offsets(link_check& check, const admin_client::group_listing& group,
                          const admin_client::group_listing* local, std::int64_t metadata_max_bytes) {
-  auto longest = read_selected_offsets(check, group).map_error(at_the_source);
+  auto longest = read_selected_offsets(check, group).transform_error(at_the_source);
   if (!longest && is_denied(longest.error()))
     return check.add(finding_severity::error, "permission", group.name,
                      "the link's user may not read the group's offsets, which stops a promotion: give it Describe on "
@@ -92,7 +92,7 @@ result<std::optional<wire::describe_acls_response>> read_all_acls(admin_client& 
     return fail(std::move(response));
   if (response->error_code == wire::number(wire::error_code::security_disabled))
     return std::nullopt;
-  return kafka_result(response->error_code).map([&] { return std::optional{std::move(*response)}; });
+  return kafka_result(response->error_code).transform([&] { return std::optional{std::move(*response)}; });
 }
 
 std::set<security::acl_binding> bindings_of(const wire::describe_acls_response& response) {
@@ -104,7 +104,7 @@ std::set<security::acl_binding> bindings_of(const wire::describe_acls_response& 
 }
 
 void check_source_acls(link_check& check) {
-  auto there = read_all_acls(check.source).map_error(at_the_source);
+  auto there = read_all_acls(check.source).transform_error(at_the_source);
   auto is_wanted = !check.settings.acl_principals.empty();
   if (!there && is_wanted)
     return check.add(finding_severity::error, "permission", "", "cannot copy ACLs: " + there.error().detail);
@@ -139,7 +139,7 @@ void check_source_acls(link_check& check) {
 template <class Table, class Report>
 void report_missing(link_check& check, result<Table> (security_admin::*list)() const, const std::string& what,
                     Report report) {
-  auto there = (security_admin{check.source}.*list)().map_error(at_the_source);
+  auto there = (security_admin{check.source}.*list)().transform_error(at_the_source);
   if ((!there && there.error() == errc::unsupported_version) || !check.checked(there, what) || there->empty())
     return;
   auto here = (security_admin{check.destination}.*list)();
@@ -153,7 +153,7 @@ void report_missing(link_check& check, result<Table> (security_admin::*list)() c
 } // namespace
 
 void check_source_groups(link_check& check) {
-  auto there = check.source.list_groups().map_error(at_the_source);
+  auto there = check.source.list_groups().transform_error(at_the_source);
   auto here = there ? check.destination.list_groups() : there;
   if (!check.checked(here, "groups"))
     return;

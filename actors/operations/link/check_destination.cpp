@@ -131,7 +131,7 @@ result<void> check_new_mirrors(link_check& check) {
 }
 
 void check_disk_space(link_check& check) {
-  auto there = read_log_directories(check.source).map_error(at_the_source);
+  auto there = read_log_directories(check.source).transform_error(at_the_source);
   auto here = there ? read_log_directories(check.destination) : there;
   if (!check.checked(here, "the disk space"))
     return;

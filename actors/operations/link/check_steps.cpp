@@ -27,20 +27,20 @@ result<void> run_link_checks(link_check& check) {
     return fail(std::move(own));
   auto versions = check.source.call_any<wire::api_versions_response>(wire::api_versions_request{"troupe-link", "1"});
   if (!versions)
-    return fail(std::move(versions).map_error(at_the_source));
+    return fail(std::move(versions).transform_error(at_the_source));
   if (auto usable = mirror::check_source_version(*versions); !usable) {
     check.add(finding_severity::error, "source_version", "",
               usable.error().detail + "; upgrade it, or use MirrorMaker");
     return {};
   }
-  auto there = check.source.describe_cluster().map_error(at_the_source);
+  auto there = check.source.describe_cluster().transform_error(at_the_source);
   auto here = there ? check.destination.describe_cluster() : there;
   if (!here)
     return fail(std::move(here));
   if (there->id == here->id)
     return fail(errc::wrong_cluster, "--source and --server are the same cluster, " + here->id);
   check.source_cluster_id = there->id;
-  return check_source_topics(check).and_then([&] { return check_new_mirrors(check); }).map([&] {
+  return check_source_topics(check).and_then([&] { return check_new_mirrors(check); }).transform([&] {
     check_source_partitions(check);
     check_disk_space(check);
     check_source_groups(check);

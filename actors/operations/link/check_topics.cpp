@@ -88,7 +88,7 @@ link_finding probe_finding(const std::string& topic, const partition_probe& prob
 } // namespace
 
 result<void> check_source_topics(link_check& check) {
-  auto listed = list_topics_by_name(check.source).map_error(at_the_source);
+  auto listed = list_topics_by_name(check.source).transform_error(at_the_source);
   if (!listed)
     return fail(std::move(listed));
   const mirror::topic_selection selection{check.settings};
@@ -107,7 +107,7 @@ result<void> check_source_topics(link_check& check) {
     if (const metadata::name_filter one{{pattern}};
         std::ranges::none_of(names, [&](const auto& name) { return one.matches(name); }))
       explain_unmatched_pattern(check, pattern);
-  auto configs = describe_topic_configs(check.source, names).map_error(at_the_source);
+  auto configs = describe_topic_configs(check.source, names).transform_error(at_the_source);
   if (!configs)
     return fail(std::move(configs));
   for (auto& topic : check.topics) {

@@ -21,7 +21,7 @@ result<void> visit_transactional(log_reader& log, offset from, offset until, Vis
   while (from < until) {
     const auto chunk = log.read(from, false);
     if (!chunk || chunk->next <= from)
-      return chunk.map([](const auto&) {});
+      return chunk.transform([](const auto&) {});
     for (const auto& batch : chunk->transactional)
       if (batch.from < until)
         visit(batch);
@@ -44,7 +44,7 @@ result<std::set<producer_id>> producers_across(log_reader& log, offset cut, offs
     if (batch.what != batch_role::records)
       decided.insert(batch.producer);
   };
-  return visit_transactional(log, cut, end, visit).map([&] { return across; });
+  return visit_transactional(log, cut, end, visit).transform([&] { return across; });
 }
 
 } // namespace

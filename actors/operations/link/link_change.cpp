@@ -131,7 +131,7 @@ result<link_change> plan_link_restart(admin_client& admin, const link_selection&
 
 result<link_change> plan_link_deletion(admin_client& admin, const link_selection& link, bool deletes_mirrors) {
   const auto status = read_link(admin, link);
-  auto losses = status.map(mirror::plan_deletion);
+  auto losses = status.transform(mirror::plan_deletion);
   if (!losses)
     return fail(std::move(losses));
   auto mirrors = counted(losses->topics.size(), "mirror");
@@ -170,7 +170,7 @@ result<std::vector<std::string>> set_link_paused(admin_client& admin, const link
                                     {.name = link.name,
                                      .topics = link.patterns.empty() ? link.patterns : topics,
                                      .validate_only = validate_only})
-      .map([&] { return topics; });
+      .transform([&] { return topics; });
 }
 
 } // namespace troupe::operations

@@ -54,7 +54,7 @@ result<promotion_plan> plan_promotion(admin_client& admin, const link_selection&
   };
   auto has_begun = !status.topics.empty() && std::ranges::all_of(status.topics, is_closed);
   return (has_begun ? std::vector<mirror::problem>{} : await_promotable(watch, checks_once))
-      .map([&](const auto& obstacles) {
+      .transform([&](const auto& obstacles) {
         auto topics = mirror::plan_failover(status).topics;
         return promotion_plan{topics, obstacles, status.link.sync.value_or(wire::link_sync_report{}).notes,
                               topics.empty() && (status.link.is_promoted || !link.patterns.empty())};

@@ -59,7 +59,7 @@ private:
       chunk_.next = deleted_below_ = now->start;
       return {};
     }
-    return std::move(chunk).map([&](log_chunk&& next) {
+    return std::move(chunk).transform([&](log_chunk&& next) {
       chunk_ = std::move(next);
       batch_ = 0;
       has_transactions_ |= chunk_.has_transactions;
@@ -242,7 +242,7 @@ public:
                       return compare_level(false);
                     })
                     .and_then([&] { return compare_ends(); });
-    return done.map([&] { return std::move(found_); });
+    return done.transform([&] { return std::move(found_); });
   }
 
 private:
@@ -331,7 +331,7 @@ private:
       return {};
     // The two offsets of a side are not read atomically, so only logs at rest can be judged.
     log_comparison again;
-    return read_bounds(again).map([&] {
+    return read_bounds(again).transform([&] {
       if (again.source == source && again.mirror == found_.mirror)
         add_difference({shared_end(true), "the last stable offset is " + offset_text(source.stable)
                                               + " at the source, but " + offset_text(found_.mirror.stable)

@@ -65,18 +65,20 @@ cluster_log_reader::cluster_log_reader(const admin_client& cluster, admin_client
     : admin_(cluster), topic_(std::move(topic)), fetch_bytes_(fetch_bytes) {}
 
 result<offset> cluster_log_reader::offset_at(timestamp_ms time, bool read_committed) {
-  return admin_.list_offsets(topic_, time, read_committed).map([](const auto& found) { return found.begin()->second; });
+  return admin_.list_offsets(topic_, time, read_committed).transform([](const auto& found) {
+    return found.begin()->second;
+  });
 }
 
 result<log_bounds> cluster_log_reader::bounds() {
   log_bounds found;
   auto ask = [&](offset& into, timestamp_ms time, bool read_committed) {
-    return offset_at(time, read_committed).map([&](offset at) { into = at; });
+    return offset_at(time, read_committed).transform([&](offset at) { into = at; });
   };
   return ask(found.start, admin_client::earliest, false)
       .and_then([&] { return ask(found.stable, admin_client::latest, true); })
       .and_then([&] { return ask(found.end, admin_client::latest, false); })
-      .map([&] { return found; });
+      .transform([&] { return found; });
 }
 
 result<log_chunk> cluster_log_reader::read(offset from, bool read_committed) {
@@ -105,14 +107,14 @@ result<log_chunk> cluster_log_reader::read(offset from, bool read_committed) {
       return retriable_result(wire::number(wire::error_code::not_leader_or_follower));
     return retriable_result(fetched.error_code)
         .and_then([&] { return open_fetched(topic_.name, fetched, from, read_committed); })
-        .map([&](log_chunk&& opened) { chunk = std::move(opened); });
+        .transform([&](log_chunk&& opened) { chunk = std::move(opened); });
   };
   auto send = [&](std::int32_t leader, const std::vector<std::int32_t>&) {
     topic_.partitions.front().leader = leader;
     return admin_.call_broker<wire::fetch_response>(replica_.value_or(leader), request, fetch_by_name_version)
         .and_then(take);
   };
-  return admin_routing{admin_}.to_leaders(topic_, send).map([&] { return std::move(chunk); });
+  return admin_routing{admin_}.to_leaders(topic_, send).transform([&] { return std::move(chunk); });
 }
 
 } // namespace troupe::operations

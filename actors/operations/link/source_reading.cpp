@@ -10,7 +10,7 @@ error at_the_source(error problem) {
 }
 
 result<topics_by_name> list_topics_by_name(admin_client& admin) {
-  return admin.list_topics().map([](const std::vector<admin_client::topic_info>& topics) {
+  return admin.list_topics().transform([](const std::vector<admin_client::topic_info>& topics) {
     topics_by_name all;
     for (const auto& topic : topics)
       all.emplace(topic.name, topic);

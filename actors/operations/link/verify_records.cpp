@@ -31,9 +31,9 @@ result<offset> expiry_offset(const topic_pair& pair, bool is_promoted, cluster_l
   auto now_ms = wall_time().value() + retention_clock_slack_ms;
   if (retention_ms < 0 || retention_ms > now_ms)
     return offset{0};
-  return source.offset_at(timestamp_ms{now_ms - retention_ms}).map_error(at_the_source).map([&](offset first_kept) {
-    return first_kept == no_offset ? any : first_kept;
-  });
+  return source.offset_at(timestamp_ms{now_ms - retention_ms})
+      .transform_error(at_the_source)
+      .transform([&](offset first_kept) { return first_kept == no_offset ? any : first_kept; });
 }
 
 result<log_comparison> compare_partition(const verified_link& link, const topic_pair& pair, std::size_t index,

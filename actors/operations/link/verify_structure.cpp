@@ -33,9 +33,10 @@ public:
   structure_comparer(const verified_link& link, first_readings& first) : link_(link), first_(first) {}
 
   result<structure_comparison> run() {
-    return pair_topics().and_then([&] { return read_configs(); }).and_then([&] { return compare_groups(); }).map([&] {
-      return std::move(found_);
-    });
+    return pair_topics()
+        .and_then([&] { return read_configs(); })
+        .and_then([&] { return compare_groups(); })
+        .transform([&] { return std::move(found_); });
   }
   /// Whether a further sync round may remove a difference.
   bool may_settle() const { return may_settle_; }
@@ -54,7 +55,7 @@ private:
       return fail(errc::not_found, "the link was deleted");
     found_.link = all->links.front();
     settings_ = mirror::convert_settings<metadata::link_settings>(found_.link.settings);
-    auto there = list_topics_by_name(link_.source).map_error(at_the_source);
+    auto there = list_topics_by_name(link_.source).transform_error(at_the_source);
     auto here = there ? list_topics_by_name(link_.destination) : there;
     if (!here)
       return fail(std::move(here));
@@ -107,7 +108,7 @@ private:
   result<void> read_configs() {
     std::vector<std::string> names;
     std::ranges::transform(found_.topics, std::back_inserter(names), &topic_pair::name);
-    auto there = describe_topic_configs(link_.source, names).map_error(at_the_source);
+    auto there = describe_topic_configs(link_.source, names).transform_error(at_the_source);
     auto here = there ? describe_topic_configs(link_.destination, names) : there;
     if (!here)
       return fail(std::move(here));
@@ -142,7 +143,7 @@ private:
   result<void> compare_groups() {
     if (settings_.groups.empty() || std::ranges::none_of(found_.topics, &topic_pair::follows))
       return {};
-    auto groups = link_.source.list_groups().map_error(at_the_source);
+    auto groups = link_.source.list_groups().transform_error(at_the_source);
     if (!groups)
       return fail(std::move(groups));
     const metadata::name_filter selection{settings_.groups, settings_.excluded_groups};
@@ -167,7 +168,7 @@ private:
   }
 
   result<void> compare_group(const admin_client::group_listing& group) {
-    auto now = offsets_of_group(link_.source, group).map_error(at_the_source);
+    auto now = offsets_of_group(link_.source, group).transform_error(at_the_source);
     if (!now)
       return fail(std::move(now));
     std::erase_if(*now, [&](const auto& entry) { return !following(entry.first); });

@@ -48,7 +48,7 @@ result<bool> shorten_changelog(stored_partition& changelog, offset end, const re
   auto kept_end = std::clamp(std::max(end, changelog.manifest->compacted_end), state.start, state.end);
   auto is_mixed = kept_end > end ? has_records(changelog, end, kept_end) : false;
   if (!is_mixed || *is_mixed)
-    return is_mixed.map(std::logical_not{});
+    return is_mixed.transform(std::logical_not{});
   shorten_partition(changelog, kept_end);
   return true;
 }

@@ -66,12 +66,12 @@ result<void> shorten_forwarded(stored_partition& partition, offset from, const f
   auto examine = [&](const record::batch_view& batch) -> result<void> {
     if (first_repeated)
       return {};
-    return has_repeated_forward(batch, positions).map([&](bool is_repeated) {
+    return has_repeated_forward(batch, positions).transform([&](bool is_repeated) {
       if (is_repeated)
         first_repeated = batch.base_offset();
     });
   };
-  return scan(partition, std::max(from, partition.state.start), examine).map([&] {
+  return scan(partition, std::max(from, partition.state.start), examine).transform([&] {
     if (first_repeated)
       shorten_partition(partition, std::max(*first_repeated, partition.state.start));
   });

@@ -30,7 +30,7 @@ result<std::map<std::size_t, offset>> restored_ends(admin_client& admin, const t
             {number, -1, std::max(topic.partitions[index].epoch.value() - metadata::epoch_gap, 0)});
     return admin.call_broker<wire::offset_for_leader_epoch_response>(leader, request).and_then(take);
   };
-  return admin_routing{admin}.to_leaders(restored, send).map([&] { return std::move(ends); });
+  return admin_routing{admin}.to_leaders(restored, send).transform([&] { return std::move(ends); });
 }
 
 /// Such offsets go with the topic that is replaced.
@@ -47,12 +47,12 @@ result<bool> lacks_offsets(admin_client& admin, const restore_plan& plan, const 
   if (has_offsets_of_replaced_topic(plan, group))
     return true;
   if (group.offsets.empty())
-    return admin.share_offsets(name).map([&](admin_client::share_positions&& existing) {
+    return admin.share_offsets(name).transform([&](admin_client::share_positions&& existing) {
       return std::ranges::any_of(group.share_starts, [&](const auto& one) {
         return existing[one.first.topic][one.first.partition].start == no_offset;
       });
     });
-  return fetch_group_commits(admin, name, false).map([&](const client::offset_map& existing) {
+  return fetch_group_commits(admin, name, false).transform([&](const client::offset_map& existing) {
     return std::ranges::any_of(group.offsets, [&](const auto& one) { return !existing.contains(one.first); });
   });
 }

@@ -35,11 +35,13 @@ result<saved_groups> replay_offsets_topic(const backup_reader& reader, backup& s
   for_each_parallel(partitions.size(), offsets_readers_max, [&](std::size_t index) {
     saved_groups groups;
     auto apply = [&](const record::batch_view& batch) {
-      return decode_group_records(batch).map([&](const auto& records) { replay_offsets(source, records, groups); });
+      return decode_group_records(batch).transform(
+          [&](const auto& records) { replay_offsets(source, records, groups); });
     };
     const auto& one = partitions[index];
-    replayed[index] =
-        reader.for_each_committed(one, one.state.start, one.state.end, apply).map([&] { return std::move(groups); });
+    replayed[index] = reader.for_each_committed(one, one.state.start, one.state.end, apply).transform([&] {
+      return std::move(groups);
+    });
   });
   saved_groups all;
   for (std::size_t i = 0; i < partitions.size(); ++i) {
@@ -69,7 +71,7 @@ result<void> fall_back_to_originals(const backup_reader& reader, backup& source)
                                          ? origin->second + '/' + std::to_string(original.partitions.size()) + '/'
                                          : ""});
   }
-  return reader.load_states(originals).map([&] {
+  return reader.load_states(originals).transform([&] {
     for (const auto& [name, original] : originals.topics)
       for (std::size_t i = 0; i < original.partitions.size(); ++i)
         if (const auto& found = original.partitions[i]; found.damage.empty() && found.state.has_records()) {
@@ -84,7 +86,7 @@ result<void> fall_back_to_originals(const backup_reader& reader, backup& source)
 }
 
 result<std::string> topic_config_value(admin_client& admin, const std::string& topic, std::string_view key) {
-  return admin.describe_configs({.name = topic}).map([&](const std::vector<admin_client::config_entry>& configs) {
+  return admin.describe_configs({.name = topic}).transform([&](const std::vector<admin_client::config_entry>& configs) {
     auto found = std::ranges::find(configs, key, &admin_client::config_entry::name);
     return found == configs.end() ? "" : found->value.value_or("");
   });
@@ -92,7 +94,7 @@ result<std::string> topic_config_value(admin_client& admin, const std::string& t
 
 result<bool> compacts_by_default(admin_client& admin, const admin_client::cluster_info& cluster) {
   const admin_client::resource broker{admin_client::resource_type::broker, std::to_string(cluster.controller)};
-  return admin.describe_configs(broker).map([](const std::vector<admin_client::config_entry>& configs) {
+  return admin.describe_configs(broker).transform([](const std::vector<admin_client::config_entry>& configs) {
     const auto found = std::ranges::find(configs, "log.cleanup.policy", &admin_client::config_entry::name);
     return found != configs.end() && found->value.value_or("").find("compact") != std::string::npos;
   });
@@ -103,7 +105,7 @@ result<bool> compacts_by_default(admin_client& admin, const admin_client::cluste
 result<bool> is_unused_topic(admin_client& admin, const std::string& topic) {
   const auto ends = admin.list_offsets(topic, admin_client::latest);
   if (!ends)
-    return tl::unexpected<error>{ends.error()};
+    return std::unexpected<error>{ends.error()};
   admin_client::partitions_by_topic partitions;
   for (const auto& [partition, end] : *ends) {
     if (end != offset{0})
@@ -253,9 +255,9 @@ result<restore_source> read_restore_source(objects::object_store& store, const s
       is_found = true;
       return result<void>{};
     };
-    return reader.for_each_committed(partition, from, end, note).map([&] { return is_found; });
+    return reader.for_each_committed(partition, from, end, note).transform([&] { return is_found; });
   };
-  return align_changelogs(*stored, *groups, has_records).map([&](std::set<std::string>&& unaligned) {
+  return align_changelogs(*stored, *groups, has_records).transform([&](std::set<std::string>&& unaligned) {
     return restore_source{std::move(*stored), std::move(*groups), std::move(unaligned), std::move(*damaged),
                           std::move(*schemas)};
   });

@@ -47,7 +47,7 @@ public:
       missing[input] = {std::min(position.next, *end), position.next > *end ? no_leader_epoch : position.last_epoch,
                         std::move(*metadata)};
     }
-    return (missing.empty() ? result<void>{} : store_group_commits(admin_, group, missing, ids_)).map([&] {
+    return (missing.empty() ? result<void>{} : store_group_commits(admin_, group, missing, ids_)).transform([&] {
       return missing.size();
     });
   }
@@ -69,7 +69,9 @@ public:
       missing[input.topic][input.partition] = std::min(start, *end);
       ++count;
     }
-    return (missing.empty() ? result<void>{} : admin_.alter_share_offsets(group, missing)).map([&] { return count; });
+    return (missing.empty() ? result<void>{} : admin_.alter_share_offsets(group, missing)).transform([&] {
+      return count;
+    });
   }
 
 private:
@@ -103,7 +105,7 @@ private:
       return fail(errc::not_found, "its changelog is not ready");
     const auto& changelog = topics_.at(name->second);
     auto partition = input.value() < std::ssize(changelog.partitions) ? input : partition_id{0};
-    return end_of(changelog.name, partition).map([&](offset end) {
+    return end_of(changelog.name, partition).transform([&](offset end) {
       return worker::with_changelog(metadata, {changelog.id, std::min(mark->end, end)});
     });
   }
@@ -134,8 +136,8 @@ std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& p
     }
     shown.show([&] { return "committed " + counted(outcome.offsets, "offset"); });
     auto count = [&](std::size_t added) { outcome.offsets += added; };
-    auto done = restorer.commit(name, named.second.offsets).map(count).and_then([&] {
-      return restorer.set_share_starts(name, named.second.share_starts).map(count);
+    auto done = restorer.commit(name, named.second.offsets).transform(count).and_then([&] {
+      return restorer.set_share_starts(name, named.second.share_starts).transform(count);
     });
     if (done)
       continue;

@@ -16,7 +16,7 @@ result<void> choose_own_topics(admin_client& admin, restore_choices& choices) {
   if (auto tiers = admin_requests::describe_tiers(admin, std::vector<std::string>{});
       tiers && tiers->writer != tier::no_writer)
     choices.writer = choices.writer.value_or(tiers->writer);
-  return admin.list_topics().map([&](const auto& topics) {
+  return admin.list_topics().transform([&](const auto& topics) {
     auto& live = choices.live.emplace();
     for (const auto& topic : topics)
       live.insert(topic.id);

@@ -39,10 +39,10 @@ result<void> restore_users(admin_client& admin, const restore_plan& plan, std::s
   if (saved.users().size() == 0)
     return {};
   auto existing = security_admin{admin}.list_users();
-  auto outcome = existing.map([](const auto&) {});
+  auto outcome = existing.transform([](const auto&) {});
   saved.users().for_each([&](const std::string& user, const auto& verifiers) {
     if (outcome && !existing->contains(user) && !plan.deleted_users.contains(user))
-      outcome = admin_requests::set_verifiers(admin, user, verifiers).map([&] { ++count; });
+      outcome = admin_requests::set_verifiers(admin, user, verifiers).transform([&] { ++count; });
   });
   return outcome;
 }
@@ -107,7 +107,7 @@ result<void> restore_configs(admin_client& admin, const admin_client::resource& 
     return {};
   return admin.alter_configs(of, {configs.begin(), configs.end()}, validate_only)
       .and_then(&admin_client::outcome::to_result)
-      .map([&] { count += configs.size(); });
+      .transform([&] { count += configs.size(); });
 }
 
 } // namespace

@@ -48,7 +48,7 @@ result<bool> create_restored_topic(admin_client& admin, const restore_plan& plan
     if (created && !validate_only)
       created = admin_requests::restore_topic(admin, request);
   }
-  return created.map([] { return true; });
+  return created.transform([] { return true; });
 }
 
 std::set<std::string> entries_to_hold(const restore_plan& plan) {
@@ -103,7 +103,7 @@ public:
       return {};
     const auto failed_groups = restore_offsets(admin_, plan_, topics, shown_, outcome);
     const auto waiting = prepare_actors(admin_, plan_, topics, failed_groups, outcome);
-    if (!succeeds("the actors are not restored", waiting.map([](const auto&) {})))
+    if (!succeeds("the actors are not restored", waiting.transform([](const auto&) {})))
       return {};
     auto unfinished = unfinished_topics(plan_, *restored, topics, failed_groups);
     for (const auto& actor : *waiting)

@@ -122,7 +122,7 @@ result<registry::registry_state> read_target_schemas(admin_client& admin) {
     }
     return {};
   });
-  return replayed.map([&] { return std::move(state); });
+  return replayed.transform([&] { return std::move(state); });
 }
 
 } // namespace troupe::operations

@@ -19,7 +19,7 @@ result<void> check_single_writer(const backup_reader& reader, const std::string&
                                  const restore_choices& choices) {
   auto rivals = reader.rivals(cluster);
   if (!rivals || rivals->empty() || choices.writer)
-    return rivals.map([](const auto&) {});
+    return rivals.transform([](const auto&) {});
   std::string text;
   for (auto writer : *rivals)
     if (auto last = reader.snapshot(cluster, [writer](const auto& image) { return image.store_writer() == writer; }))

@@ -21,7 +21,7 @@ constexpr std::uint64_t choice_sequence_gap = 1'000;
 
 /// Those that decide how a topic uses the store.
 result<metadata::topic_options> tiering_options(admin_client& admin, const std::string& topic) {
-  return admin.describe_configs({.name = topic}).map([](const auto& configs) {
+  return admin.describe_configs({.name = topic}).transform([](const auto& configs) {
     metadata::config_overrides chosen;
     for (const auto& one : configs)
       if (one.value && (one.name.starts_with("remote.") || one.name == "cleanup.policy"))
@@ -80,7 +80,7 @@ private:
     // A history whose records were all deleted is listed too, because its offsets will be used again.
     if (own_.sequence == 0 && one_.other && one_.other->state.end <= offset{0})
       one_.other.reset();
-    return keys.map([](const auto&) {});
+    return keys.transform([](const auto&) {});
   }
 
   /// A commit that only raises the start has no sequence of its own. So its head is no other history, although the
@@ -92,7 +92,7 @@ private:
     // The head stays until the cluster is attached, so only the gap shows that the disks have already been chosen.
     if (own_.sequence >= *head_sequence + choice_sequence_gap)
       return {};
-    return reader_.whole_head(own_head_key_).map([this](tier::stored_head head) {
+    return reader_.whole_head(own_head_key_).transform([this](tier::stored_head head) {
       differs_only_in_start_ = head.state.start > own_.start && tier::has_same_content(head.state, own_from(head));
       if (differs_only_in_start_)
         one_.other = std::move(head);
@@ -113,11 +113,12 @@ private:
     if (one_.log)
       live.epoch_before_local = storage::epoch_cache{one_.log->epochs}.epoch_at(live.local_start - 1);
     auto seed = run_.admin.access().seed.value_or(system_seed());
-    return plan_repair(*run_.store.objects, folder_, live, cluster_.writer, seed, now_).map([this](auto&& planned) {
-      one_.repair = planned;
-      if (planned && !own_.is_tiered() && one_.log && one_.log->end < own_.end)
-        one_.repair->lost = {{one_.log->end, own_.end}};
-    });
+    return plan_repair(*run_.store.objects, folder_, live, cluster_.writer, seed, now_)
+        .transform([this](auto&& planned) {
+          one_.repair = planned;
+          if (planned && !own_.is_tiered() && one_.log && one_.log->end < own_.end)
+            one_.repair->lost = {{one_.log->end, own_.end}};
+        });
   }
 
   /// Why there is nothing to take from the store; empty if there is.

@@ -73,7 +73,7 @@ result<void> save_group_offsets(const upkeep& run, const live_store& cluster, pr
   objects::blocking_store calls{*run.store.objects};
   const auto key = tier::saved_offsets_key(cluster.cluster_id, cluster.generation);
   if (auto earlier = calls.get(key); earlier || earlier.error() != errc::not_found)
-    return earlier.map([](const auto&) {});
+    return earlier.transform([](const auto&) {});
   auto saved = nlohmann::json::object();
   // This is no reason to stop, since a coordinator may be unable to load until the cluster is attached.
   const auto groups = read_group_offsets(run.admin);
@@ -108,7 +108,7 @@ result<std::size_t> rewind_group_offsets(const upkeep& run, const live_store& cl
                                            + sentence_of(stored.error()));
     count += lowered->size();
   }
-  return remove_objects(run, {&key, 1}).map([count] { return count; });
+  return remove_objects(run, {&key, 1}).transform([count] { return count; });
 }
 
 } // namespace troupe::operations

@@ -171,7 +171,7 @@ result<std::size_t> carry_out_recorded(const upkeep& run, const attachment_plan&
   restore_holding holding{run.admin, keep_store_command_for(run.arguments.topics), attach_stall_ms, shown};
   return holding.begin(entries_to_hold(plan))
       .and_then([&] { return carry_out_attachment(run, plan, shown); })
-      .and_then([&](std::size_t rewound) { return holding.end({}).map([rewound] { return rewound; }); });
+      .and_then([&](std::size_t rewound) { return holding.end({}).transform([rewound] { return rewound; }); });
 }
 
 /// An attached cluster has nothing left to choose, so no command could finish them.
@@ -195,7 +195,7 @@ result<void> end_detachment(const upkeep& run, const attachment_plan& plan) {
   for (const poll_timer timer{run.admin}; done;) {
     auto cluster = await_comparison(run);
     if (!cluster || !cluster->is_detached)
-      return cluster.map([](const auto&) {});
+      return cluster.transform([](const auto&) {});
     if (!timer.pause(attach_poll_ms))
       done = fail(errc::busy, "the cluster is detached again: stop the other copy, or give it another object_store");
   }
@@ -257,7 +257,7 @@ result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan
   const auto is_whole = run.arguments.topics.empty() && run.arguments.keep != kept_history::additions;
   const auto rewound = carry_out_recorded(run, plan, shown);
   if (!rewound)
-    return tl::unexpected<error>{rewound.error()};
+    return std::unexpected<error>{rewound.error()};
   if (!is_whole)
     return attachment_outcome{*rewound, false};
   auto ended = abandon_earlier_choices(run, shown).and_then([&] { return end_detachment(run, plan); });

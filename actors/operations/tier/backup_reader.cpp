@@ -149,18 +149,18 @@ backup_reader::snapshot(const std::string& cluster,
 result<std::vector<tier::writer_marker>> backup_reader::writer_markers(const std::string& cluster) const {
   return objects::blocking_store{*store_}
       .list(tier::writers_folder(cluster))
-      .map(std::bind_front(tier::writer_markers_in, cluster));
+      .transform(std::bind_front(tier::writer_markers_in, cluster));
 }
 
 result<std::vector<metadata::store_claim>> backup_reader::claims(const std::string& cluster) const {
   return objects::blocking_store{*store_}
       .list(tier::claims_folder(cluster))
-      .map(std::bind_front(tier::claims_in, cluster));
+      .transform(std::bind_front(tier::claims_in, cluster));
 }
 
 result<std::set<metadata::writer_token>> backup_reader::rivals(const std::string& cluster) const {
   auto all = claims(cluster);
-  auto found = all.and_then([&](const auto&) { return writer_markers(cluster); }).map(tier::rivals_among);
+  auto found = all.and_then([&](const auto&) { return writer_markers(cluster); }).transform(tier::rivals_among);
   if (found && !all->empty() && all->back().generation == metadata::store_ownership{all->back().generation}.veto())
     for (const auto& one : *all)
       found->insert(one.writer);
@@ -191,9 +191,9 @@ result<backup> backup_reader::find_partitions(cluster_snapshot snapshot,
   auto list_partitions = [&](std::size_t index) {
     return objects::blocking_store{*store_}
         .list_folders(tier::topic_folder(cluster, used[index]->topic->id))
-        .map([&](const auto& names) { add_partition_folders(*used[index], cluster, names); });
+        .transform([&](const auto& names) { add_partition_folders(*used[index], cluster, names); });
   };
-  return try_each_parallel(used.size(), list_partitions).map([&] { return std::move(found); });
+  return try_each_parallel(used.size(), list_partitions).transform([&] { return std::move(found); });
 }
 
 result<void> backup_reader::load_states(backup& into) const {
@@ -208,7 +208,7 @@ result<void> backup_reader::load_states(backup& into) const {
       loaded = load_state(*used[index]);
     return loaded;
   };
-  return try_each_parallel(used.size(), load).map([&] {
+  return try_each_parallel(used.size(), load).transform([&] {
     for (auto& [name, topic] : into.topics)
       mark_missing_folders(topic, into.snapshot.image->cluster_id());
   });
@@ -220,7 +220,7 @@ result<void> backup_reader::load_state(stored_partition& into) const {
   auto keys = head_keys(into.folder);
   if (!keys || keys->empty()) { // a leader writes a head before any other object
     into.damage = "folder " + into.folder + " has objects but no head";
-    return keys.map([](const auto&) {});
+    return keys.transform([](const auto&) {});
   }
   auto newest = whole_head(keys->front());
   if (!newest)
@@ -250,13 +250,13 @@ result<void> backup_reader::load_state(stored_partition& into) const {
   auto is_single = !is_readable || std::ranges::all_of(*keys, [&](const std::string& key) {
     return tier::is_own(newest->state, *tier::head_name_of(into.folder, key));
   });
-  return is_single ? result<void>{} : other_heads(into.folder, newest->state).map([&](const auto& others) {
+  return is_single ? result<void>{} : other_heads(into.folder, newest->state).transform([&](const auto& others) {
     into.other_histories = history_ends_of(others);
   });
 }
 
 result<std::vector<std::string>> backup_reader::head_keys(const std::string& folder) const {
-  return objects::blocking_store{*store_}.list(tier::heads_folder(folder)).map([&](const tier::listing& found) {
+  return objects::blocking_store{*store_}.list(tier::heads_folder(folder)).transform([&](const tier::listing& found) {
     std::vector<std::string> keys;
     for (const auto& one : found)
       if (tier::head_name_of(folder, one.key))
@@ -306,7 +306,7 @@ result<std::set<std::string>> backup_reader::listed_keys(const std::string& mani
     return fail(std::move(loaded));
   tier::stored_head found{manifest_key, {}, std::make_shared<const tier::manifest>(std::move(*loaded))};
   return wait_for_load<tier::part_list>([&](auto done) { tier::load_all_parts(*store_, found.listed, done); })
-      .map([&](tier::part_list&& parts) {
+      .transform([&](tier::part_list&& parts) {
         found.parts = std::move(parts);
         return found.keys();
       });
@@ -332,7 +332,7 @@ result<tier::footer> backup_reader::footer(const std::string& key, const tier::p
 
 result<bytes> backup_reader::block(const std::string& key, const tier::block& which) const {
   return naming_missing(key, objects::blocking_store{*store_}.get(key, which.range)).and_then([&](const bytes& data) {
-    return tier::in_object(key, tier::verify_block(data.view(), which).map([&] { return data; }));
+    return tier::in_object(key, tier::verify_block(data.view(), which).transform([&] { return data; }));
   });
 }
 

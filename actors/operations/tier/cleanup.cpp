@@ -76,19 +76,20 @@ public:
   }
 
   result<void> add_writers() {
-    return reader_.writer_markers(cluster_.cluster_id).map([this](const std::vector<tier::writer_marker>& markers) {
-      tier::listing objects;
-      for (const auto& one : markers)
-        objects.push_back({tier::writer_key(cluster_.cluster_id, one), 0});
-      add("writers", "the markers by which older releases found clones", std::move(objects));
-    });
+    return reader_.writer_markers(cluster_.cluster_id)
+        .transform([this](const std::vector<tier::writer_marker>& markers) {
+          tier::listing objects;
+          for (const auto& one : markers)
+            objects.push_back({tier::writer_key(cluster_.cluster_id, one), 0});
+          add("writers", "the markers by which older releases found clones", std::move(objects));
+        });
   }
 
   /// An attachment removes its objects last, when the cluster already has the next generation.
   result<void> add_attachment_leftovers() {
     const auto folder = tier::attaching_folder(cluster_.cluster_id);
     const auto current = folder + std::to_string(cluster_.generation) + '.';
-    return calls_.list(folder).map([&](tier::listing&& objects) {
+    return calls_.list(folder).transform([&](tier::listing&& objects) {
       std::erase_if(objects, [&](const auto& one) { return one.key.starts_with(current); });
       add("attaching", "the leftovers of an earlier `troupe tier attach`", std::move(objects));
     });
@@ -111,7 +112,7 @@ private:
           [&](const topic_id& id, bool) { is_needed = is_needed || (*image)->find_topic(id); });
       return is_needed;
     };
-    return calls_.list(tier::snapshots_folder(cluster_.cluster_id)).map([&](tier::listing&& snapshots) {
+    return calls_.list(tier::snapshots_folder(cluster_.cluster_id)).transform([&](tier::listing&& snapshots) {
       std::erase_if(snapshots, stays);
       add("snapshots", "the topics, configs and users from before `troupe tier attach`", std::move(snapshots));
     });
@@ -154,7 +155,7 @@ private:
     });
     if (!described && !is_damage(described.error()))
       return fail(std::move(described));
-    return calls_.list(folder).map([&](tier::listing&& objects) {
+    return calls_.list(folder).transform([&](tier::listing&& objects) {
       add(name.empty() ? folder : name, "all records of a topic that this cluster does not know", std::move(objects));
     });
   }
@@ -185,7 +186,7 @@ result<cleanup_plan> plan_cleanup(objects::object_store& store, const live_store
     done = done.and_then([&] { return planner.add_unknown_topics(); })
                .and_then([&] { return planner.add_writers(); })
                .and_then([&] { return planner.add_attachment_leftovers(); });
-  return done.map([&] { return std::move(planner.plan); });
+  return done.transform([&] { return std::move(planner.plan); });
 }
 
 } // namespace troupe::operations

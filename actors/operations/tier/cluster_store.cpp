@@ -34,7 +34,7 @@ result<void> check_store_markers(const admin_client& admin, const opened_store& 
   for (const poll_timer timer{admin};;) {
     auto markers = objects::blocking_store{*store.objects}.list(tier::brokers_folder(cluster));
     if (!markers || !markers->empty())
-      return markers.map([](const auto&) {});
+      return markers.transform([](const auto&) {});
     if (!timer.pause(marker_poll_ms))
       return fail(errc::invalid_config, "the brokers have written nothing to " + store.url
                                             + " as this command sees it: check that both use the same endpoint or "
@@ -62,7 +62,7 @@ result<opened_store> open_backup_store(objects::store_settings settings, const s
   if (!cluster.empty() && cluster != last_part)
     return fail(errc::invalid_argument, "--from names cluster " + last_part + ", but --cluster names " + cluster);
   settings.url.resize(slash);
-  return objects::open_store(settings).map([&](const auto& parent) {
+  return objects::open_store(settings).transform([&](const auto& parent) {
     return opened_store{parent, settings.url, last_part};
   });
 }

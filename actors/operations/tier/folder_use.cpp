@@ -27,7 +27,7 @@ result<partition_sources> read_sources(const backup_reader& reader, const metada
     return fail(std::move(listed));
   if (!state.has_records() || listed->folders == std::vector{own_folder})
     return partition_sources{std::move(listed->folders)};
-  return reader.borrowed_folders(state, own_folder).map([&](std::set<std::string>&& borrowed) {
+  return reader.borrowed_folders(state, own_folder).transform([&](std::set<std::string>&& borrowed) {
     return partition_sources{std::move(listed->folders), std::move(borrowed)};
   });
 }
@@ -76,7 +76,7 @@ result<void> forget_earlier_sources(admin_client& admin, std::map<std::string, f
       continue;
     const auto origin = restored_from(admin, name);
     if (!origin)
-      return tl::unexpected<error>{origin.error()};
+      return std::unexpected<error>{origin.error()};
     std::erase_if(use.foreign, [&](const std::string& folder) { return folder != *origin + '/'; });
   }
   return {};
@@ -102,7 +102,7 @@ result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, c
     damaged = admin_requests::describe_tiers(admin, *damaged).and_then([&](const admin_requests::tier_overview& again) {
       return add_listed_folders(again, reader, uses);
     });
-  return damaged.and_then([&](const auto&) { return forget_earlier_sources(admin, uses); }).map([&] {
+  return damaged.and_then([&](const auto&) { return forget_earlier_sources(admin, uses); }).transform([&] {
     return std::move(uses);
   });
 }

@@ -31,7 +31,7 @@ result<bool> send_to_leader(admin_client& admin, wire::restore_topic_request req
       return false;
     if (verdict == code::invalid_update_version)
       return fail(errc::busy, response->error_message.value_or("") + "; run the command again");
-    return kafka_result(response->error_code, response->error_message).map([] { return true; });
+    return kafka_result(response->error_code, response->error_message).transform([] { return true; });
   }
 }
 

@@ -177,7 +177,7 @@ result<restore_plan> plan_newer_restore(const upkeep& run, const live_store& clu
   });
   for (const auto& [name, configs] : source->stored.snapshot.image->actors())
     source->unaligned.insert(name); // its inputs and its state come back in different ways
-  return find_existing_topics(run.admin, source->stored, choices, *target).map([&] {
+  return find_existing_topics(run.admin, source->stored, choices, *target).transform([&] {
     if (target->records_restores)
       find_unused_topics(run.admin, *target);
     auto plan = plan_restore(*source, *target, choices, wall_time(run.admin));
@@ -239,7 +239,7 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
       return fail(std::move(restore));
     newer.restore = std::move(*restore);
   }
-  return compare_topics(run, cluster, *snapshot->image, newer).map([&] { return std::move(newer); });
+  return compare_topics(run, cluster, *snapshot->image, newer).transform([&] { return std::move(newer); });
 }
 
 result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& newer) {

@@ -123,7 +123,7 @@ result<ownership_plan> plan_ownership(const upkeep& run, const ownership_choices
     return fail(errc::invalid_argument, "give --from without a cluster, and name the source with --source=ID");
   return check_cluster_store(admin, cluster->id, store)
       .and_then([&] { return find_folder_use(admin, cluster->id, backup_reader{*store.objects}); })
-      .map(without_finished_copies)
+      .transform(without_finished_copies)
       .and_then([&](const auto& uses) { return judge_ownership(run.arguments, choices, uses, *stored); });
 }
 

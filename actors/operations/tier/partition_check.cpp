@@ -34,7 +34,7 @@ public:
         note(others, tier::heads_folder(folder_), no_offset, no_offset))
       found_.other_heads = std::move(*others);
     std::ranges::sort(found_.damage, {}, &object_damage::base);
-    return failure_.map([&] { return std::move(found_); });
+    return failure_.transform([&] { return std::move(found_); });
   }
 
 private:
@@ -46,7 +46,7 @@ private:
       found_.damage.push_back({key, outcome.error() == errc::not_found, base, end, sentence_of(outcome.error()),
                                object_base.value_or(base)});
     else if (!outcome && failure_)
-      failure_ = tl::unexpected<error>{outcome.error()};
+      failure_ = std::unexpected<error>{outcome.error()};
     return outcome.has_value();
   }
 

@@ -56,7 +56,7 @@ public:
         continue;
       if (const auto id = *tier::id_of(folder_, key); !is_manifest) {
         if (is_ours(id))
-          done = calls_.get(key).map([&](const bytes& data) { add_scanned(id, data.view()); });
+          done = calls_.get(key).transform([&](const bytes& data) { add_scanned(id, data.view()); });
       } else if (auto listed = reader_.manifest(key)) {
         done = add_listed(*listed, has_manifest ? 0 : sequence);
       } else if (!is_damage(listed.error())) {
@@ -105,7 +105,7 @@ private:
   result<void> list(const std::string& folder) {
     if (!listed_.insert(folder).second)
       return {};
-    return calls_.list(folder).map([this](tier::listing&& objects) {
+    return calls_.list(folder).transform([this](tier::listing&& objects) {
       for (auto& one : objects)
         present_.insert(std::move(one.key));
     });

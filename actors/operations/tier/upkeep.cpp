@@ -239,7 +239,9 @@ result<cluster_repair> plan_cluster_repair(const upkeep& run) {
 
 result<void> repair_claim(const upkeep& run) {
   return plan_cluster_repair(run).and_then([&](const cluster_repair& plan) {
-    return plan.claim.empty() ? result<void>{} : write_objects(run, {{plan.claim, tier::claim_content()}});
+    if (plan.claim.empty())
+      return result<void>{};
+    return write_objects(run, {{plan.claim, tier::claim_content()}});
   });
 }
 

@@ -178,7 +178,7 @@ result<verification> verify_store(const opened_store& store, const verify_choice
   verification all{std::move(*clusters)};
   return find_checked_partitions(reader, arguments, all)
       .and_then([&] { return check_all_partitions(*store.objects, arguments, shown, all.partitions); })
-      .map([&] {
+      .transform([&] {
         judge_references(all);
         if (!all.is_intact() || std::ranges::any_of(all.partitions, &checked_partition::is_absent))
           forget_deleted_topics(reader, all);

@@ -49,7 +49,7 @@ result<admin_client::topic_info> trace_logs::topic_of(const std::string& name) {
 result<cluster_log_reader> trace_logs::reader_of(const std::string& topic, std::int32_t partition) {
   return topic_of(topic)
       .and_then([&](const admin_client::topic_info& whole) { return whole.only({partition_id{partition}}); })
-      .map([&](admin_client::topic_info one) {
+      .transform([&](admin_client::topic_info one) {
         return cluster_log_reader{admin_, std::move(one), trace_fetch_bytes};
       });
 }

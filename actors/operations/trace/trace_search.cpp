@@ -92,7 +92,7 @@ private:
       return !tells;
     };
     const auto probe = log_span{from, from + limits_.span}.within(where_.held);
-    return logs_.scan(where_.topic, where_.partition, probe, visit).map([&] { return is_after; });
+    return logs_.scan(where_.topic, where_.partition, probe, visit).transform([&] { return is_after; });
   }
 
   /// An offset up to half a span before the effects of this kind.

@@ -141,7 +141,7 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
   const auto is_users = !actor.has_repartition_topic() && names_repartition_topic(definition);
   const auto homes = is_users ? 0 : partition_count(image, metadata::repartition_topic(definition.name));
   if (actor.is_keyed() && partitions > 0 && (partitions < shape.partitions || (homes > 0 && homes < partitions)))
-    return tl::unexpected<error>(rescale_needed(actor, std::max(partitions, shape.partitions)));
+    return std::unexpected<error>(rescale_needed(actor, std::max(partitions, shape.partitions)));
   if (!actor.has_changelog() || partitions == shape.partitions)
     return missing_repartition(actor, image, shape);
   if (partitions > shape.partitions)

@@ -15,7 +15,7 @@ constexpr std::size_t merged_fetch_bytes = 4 * limits::mib;
 
 result<void> copy_outcome(const changelog_copy& copy) {
   auto problem = copy.failure();
-  return problem ? result<void>{tl::unexpected{*problem}} : result<void>{};
+  return problem ? result<void>{std::unexpected{*problem}} : result<void>{};
 }
 
 /// Otherwise a copy that is left on disk could miss a deletion. An actor that asks for such copies does not start then.

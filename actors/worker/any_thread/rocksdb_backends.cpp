@@ -150,8 +150,8 @@ public:
       });
     }
     release(name);
-    return tl::unexpected{take_rocksdb_error(rocks_, message)
-                              .value_or(error{errc::io_error, path_of(name).string() + ": " + code.message()})};
+    return std::unexpected{take_rocksdb_error(rocks_, message)
+                               .value_or(error{errc::io_error, path_of(name).string() + ": " + code.message()})};
   }
 
   void remove(const instance_name& name) override {
@@ -195,7 +195,7 @@ private:
     const std::lock_guard lock{mutex_};
     if (options_)
       return {};
-    return load_rocksdb().map([this](const rocksdb_library& loaded) {
+    return load_rocksdb().transform([this](const rocksdb_library& loaded) {
       rocks_ = loaded;
       configure();
       compactor_.emplace(rocks_, compaction_interval_);

@@ -1,4 +1,4 @@
-// The calls that a thread is in, with their names. GCC's libbacktrace reads those from the program's file.
+// The calls that a thread is in, with their names. The standard library reads those from the program's file.
 #pragma once
 
 #include <array>
@@ -24,6 +24,7 @@ private:
 
   std::array<std::uintptr_t, calls_max> addresses_{};
   std::size_t count_ = 0;
+  int skips_left_ = 0;
 };
 
 } // namespace troupe::worker

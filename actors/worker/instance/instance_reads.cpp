@@ -88,7 +88,7 @@ void instance_reads::confirm_ownership() {
   client::request_options options{.timeout_ms = confirmation_timeout_ms,
                                   .use_cached_coordinator = std::exchange(refusal_, {}).empty(),
                                   .channel = self_->id()};
-  auto done = [this](auto response) { on_confirmation(response.map([](auto& one) { return one.error_code; })); };
+  auto done = [this](auto response) { on_confirmation(response.transform([](auto& one) { return one.error_code; })); };
   const wire::heartbeat_request heartbeat{identity_.group_id, identity_.generation, identity_.member_id,
                                           identity_.instance_id};
   request_in<wire::heartbeat_response>(self_, cluster_, to, heartbeat, options, done);

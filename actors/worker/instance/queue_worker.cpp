@@ -75,7 +75,7 @@ public:
           finish();
         },
         [this](const client::delivery_report& report) {
-          writer_.on_report(report);
+          std::ignore = writer_.on_report(report); // each write's observer gets its error
           advance();
         },
         [this](handler_step& step) {

@@ -26,7 +26,7 @@ public:
   caf::behavior start() {
     auto reader = settings_.copy->open().and_then(
         [this](const client::assignment& from) { return spawn_reader(self_, *settings_.actor->cluster, {from}); });
-    if (check(reader.map([](const auto&) {})))
+    if (check(reader.transform([](const auto&) {})))
       link_to_reader(self_, *reader);
     return {
         [this](const client::handed_batch& batch) {

@@ -1,7 +1,5 @@
 """A cluster on free loopback ports."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

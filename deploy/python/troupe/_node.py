@@ -1,7 +1,5 @@
 """One node of a test cluster."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import time

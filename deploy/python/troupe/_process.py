@@ -1,7 +1,5 @@
 """Processes that end with this one, however it ends."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The fixtures troupe_node and troupe_cluster. pytest loads this module by itself."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from typing import Any
 
@@ -15,7 +13,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     """Adds the nodes' logs to the report of a failed test."""
     report = (yield).get_result()
     if report.failed:

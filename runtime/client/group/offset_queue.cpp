@@ -12,7 +12,7 @@ namespace {
 result<fetched_offsets> offsets_of_group(const member_response& response) {
   auto all = offsets_in(std::get<wire::offset_fetch_response>(response));
   if (all.front().error_code != 0)
-    return tl::unexpected{broker_error(all.front().error_code)};
+    return std::unexpected{broker_error(all.front().error_code)};
   return std::move(all.front());
 }
 
@@ -20,7 +20,7 @@ result<offset_map> offsets_among(const fetched_offsets& all, const partition_set
   offset_map found;
   for (auto& partition : wanted) {
     if (auto failed = all.errors.find(partition); failed != all.errors.end())
-      return tl::unexpected{broker_error(failed->second, partition.to_string())};
+      return std::unexpected{broker_error(failed->second, partition.to_string())};
     if (auto one = all.offsets.find(partition); one != all.offsets.end())
       found.insert(*one);
   }

@@ -90,7 +90,7 @@ result<bytes> finished(const archive_sink& sink) {
   return bytes::copy_of(sink.data);
 }
 
-tl::unexpected<error> too_long() { return fail(errc::too_large, "a string or list in a controller message"); }
+std::unexpected<error> too_long() { return fail(errc::too_large, "a string or list in a controller message"); }
 
 controller_message load_message(std::string_view data) {
   header_reader header{data};

@@ -142,7 +142,7 @@ result<void> validate_topic_option(std::string_view key, std::string_view value,
     auto valid = validate_value(*option, value);
     return valid && is_replica_list(*option) ? validate_replica_list(*option, value) : valid;
   }
-  return tl::unexpected<error>(unknown_topic_option(key, with_hint, value));
+  return std::unexpected<error>(unknown_topic_option(key, with_hint, value));
 }
 
 result<void> validate_topic_options(const config_overrides& overrides, bool with_hint) {
@@ -187,7 +187,7 @@ result<topic_defaults> topic_defaults::make(broker_settings node) {
   for (auto& [key, value] : node.set) {
     auto* option = find_broker_option(key);
     if (!option)
-      return tl::unexpected<error>(unknown_broker_option(key, true, value));
+      return std::unexpected<error>(unknown_broker_option(key, true, value));
     if (auto valid = validate_value(range_in_code(*option), value); !valid)
       return fail(std::move(valid));
   }

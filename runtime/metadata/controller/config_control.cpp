@@ -100,7 +100,7 @@ result<config_overrides> changed(const option_owner& owner, const altered_resour
       return fail(errc::invalid_request,
                   "the request names the option " + change.key.substr(0, quoted_name_max_bytes) + " more than once");
     if (auto wrong = apply_change(owner, change, made); wrong.code != errc::none)
-      return tl::unexpected<error>(std::move(wrong));
+      return std::unexpected<error>(std::move(wrong));
   }
   return made;
 }

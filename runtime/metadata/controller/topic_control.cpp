@@ -84,10 +84,10 @@ result<placed_replicas> manual_assignment(const metadata_image& image, const new
     placed.push_back(replicas);
   }
   if (auto wrong = check_assignments(image, placed, placed.front().size()); wrong.code != errc::none)
-    return tl::unexpected<error>(std::move(wrong));
+    return std::unexpected<error>(std::move(wrong));
   auto count = static_cast<std::int64_t>(placed.size());
   if (auto wrong = check_partition_count(image, count, count); wrong.code != errc::none)
-    return tl::unexpected<error>(std::move(wrong));
+    return std::unexpected<error>(std::move(wrong));
   return placed;
 }
 
@@ -106,7 +106,7 @@ result<placed_replicas> automatic_assignment(const metadata_image& image, const 
     return fail(errc::invalid_replication_factor, "a partition needs at least one replica");
   auto partitions = wanted.partitions == -1 ? config.default_partitions : wanted.partitions;
   if (auto wrong = check_partition_count(image, partitions, partitions); wrong.code != errc::none)
-    return tl::unexpected<error>(std::move(wrong));
+    return std::unexpected<error>(std::move(wrong));
   auto factor = wanted.replication_factor == -1 ? default_factor(image, config) : wanted.replication_factor;
   return place(image, partitions, factor, random);
 }

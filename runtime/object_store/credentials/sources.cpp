@@ -90,7 +90,7 @@ result<credentials> from_configured_file(const lookup& sources) {
     return parse_credentials_file(text, selected_profile(sources.variable));
   };
   return from("object_store_credentials_file " + sources.file,
-              security::read_small_file(sources.file).map_error(as_misconfigured).and_then(parse));
+              security::read_small_file(sources.file).transform_error(as_misconfigured).and_then(parse));
 }
 
 result<credentials> from_environment(const lookup& sources) {
@@ -132,7 +132,7 @@ result<credentials> assume_role(const lookup& sources, const aws_profile& role, 
 result<credentials> assume_web_identity(const lookup& sources, const aws_profile& role) {
   if (role["web_identity_token_file"].empty() || role["role_arn"].empty())
     return fail(errc::invalid_config, "both the token file and the role must be set");
-  auto token = security::read_secret_file(role["web_identity_token_file"]).map_error(as_misconfigured);
+  auto token = security::read_secret_file(role["web_identity_token_file"]).transform_error(as_misconfigured);
   if (!token)
     return fail(std::move(token));
   return assume_role(sources, role, {{"Action", "AssumeRoleWithWebIdentity"}, {"WebIdentityToken", token->reveal()}},
@@ -161,7 +161,7 @@ result<credentials> ask_container(const lookup& sources) {
                                       "AWS_CONTAINER_CREDENTIALS_FULL_URI to an HTTPS, loopback, ECS or EKS address");
   auto token_file = sources.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
   auto token = token_file.empty() ? security::secret{sources.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN")}
-                                  : security::read_secret_file(token_file).map_error(as_misconfigured);
+                                  : security::read_secret_file(token_file).transform_error(as_misconfigured);
   if (!token)
     return fail(std::move(token));
   if (!is_header_value(token->reveal()))
@@ -200,7 +200,7 @@ result<credentials> ask_instance(const lookup& sources) {
 result<credentials> own_credentials(const lookup& sources, const std::string& name) {
   auto profile = sources.aws.profiles[name];
   if (auto command = profile["credential_process"]; !command.empty())
-    return sources.run(command).and_then(parse_process_output).map([&](credentials keys) {
+    return sources.run(command).and_then(parse_process_output).transform([&](credentials keys) {
       keys.expires_at_ms = keys.expires_at_ms.value_or(sources.clock->wall().value() + process_keys_life_ms);
       return keys;
     });

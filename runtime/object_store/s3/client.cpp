@@ -165,7 +165,7 @@ result<void> s3_client::evaluate(const pending_request& pending, const http_outc
   if (outcome.failure && *outcome.failure == errc::too_large && request.head.headers.contains("range"))
     return range_ignored();
   if (outcome.failure)
-    return tl::unexpected{*outcome.failure};
+    return std::unexpected{*outcome.failure};
   if (outcome.is_success() && request.object_max_bytes)
     return request.read(outcome);
   auto reported = parse_server_error(outcome.body.view());
@@ -173,8 +173,8 @@ result<void> s3_client::evaluate(const pending_request& pending, const http_outc
     return request.read(outcome);
   if (request.checksum == body_checksum::wrong_crc32c && reported && is_checksum_mismatch(reported->code))
     return fail(errc::corrupt, "the checksum does not match");
-  return tl::unexpected{explain_refusal({location_, pending.keys, request.permission, clock_.wall().value()}, outcome,
-                                        reported.value_or(server_error{}))};
+  return std::unexpected{explain_refusal({location_, pending.keys, request.permission, clock_.wall().value()}, outcome,
+                                         reported.value_or(server_error{}))};
 }
 
 void s3_client::conclude(const pending_ptr& pending, const http_outcome& outcome) {
@@ -192,7 +192,7 @@ void s3_client::conclude(const pending_ptr& pending, const http_outcome& outcome
   auto delay_ms = backoff_ms(pending->attempts);
   pending->time_left_ms -= outcome.idle_ms + delay_ms;
   if (pending->attempts >= attempts_max_ || pending->time_left_ms <= 0)
-    return pending->finish(tl::unexpected{after_retries(*pending, why)});
+    return pending->finish(std::unexpected{after_retries(*pending, why)});
   attempt(pending, delay_ms);
 }
 
@@ -219,7 +219,7 @@ error s3_client::after_retries(const pending_request& pending, error why) const 
 }
 
 void s3_client::finish_later(const pending_ptr& pending, error why) {
-  completions_.post([pending, why = std::move(why)] { pending->finish(tl::unexpected{why}); });
+  completions_.post([pending, why = std::move(why)] { pending->finish(std::unexpected{why}); });
 }
 
 } // namespace troupe::objects

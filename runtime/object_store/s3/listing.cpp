@@ -71,14 +71,14 @@ void list_bucket_objects(s3_client& client, std::string folder, key_filter match
     objects.reserve(listing->sizes.size());
     for (const auto& [key, size_bytes] : listing->sizes)
       objects.push_back({key, size_bytes});
-    done(outcome.map([&] { return std::move(objects); }));
+    done(outcome.transform([&] { return std::move(objects); }));
   });
 }
 
 void list_bucket_folders(s3_client& client, std::string folder, completion<std::vector<std::string>> done) {
   auto listing = std::make_shared<bucket_listing>(bucket_listing{client, std::move(folder), true});
   read_pages(listing, [listing, done = std::move(done)](result<void> outcome) {
-    done(outcome.map([&] { return std::vector<std::string>{listing->folders.begin(), listing->folders.end()}; }));
+    done(outcome.transform([&] { return std::vector<std::string>{listing->folders.begin(), listing->folders.end()}; }));
   });
 }
 

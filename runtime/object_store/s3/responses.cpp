@@ -10,7 +10,7 @@ namespace troupe::objects {
 
 namespace {
 
-tl::unexpected<error> not_s3() {
+std::unexpected<error> not_s3() {
   return fail(errc::invalid_config, "the response is not that of an S3 bucket: check object_store_endpoint and "
                                     "object_store_addressing");
 }
@@ -26,7 +26,7 @@ result<pugi::xml_node> load_root(pugi::xml_document& document, std::string_view 
 result<bytes> read_range(const http_outcome& response, byte_range range) {
   // A server may respond with the whole object if the range covers it.
   if (response.status == 200 && range.position == 0)
-    return check_range("the object", range, response.body.size()).map([&] { return response.body; });
+    return check_range("the object", range, response.body.size()).transform([&] { return response.body; });
   if (response.status != 206)
     return range_ignored();
   auto returned = response.header("content-range");
@@ -97,10 +97,10 @@ result<void> check_copy_result(std::string_view xml) {
   if (xml.empty())
     return fail(errc::malformed, "the response ends before the result of the copy");
   pugi::xml_document document;
-  return load_root(document, xml, "CopyObjectResult").map([](const auto&) {});
+  return load_root(document, xml, "CopyObjectResult").transform([](const auto&) {});
 }
 
-tl::unexpected<error> range_ignored() {
+std::unexpected<error> range_ignored() {
   return fail(errc::invalid_config, "the server ignores the Range header: check object_store_endpoint");
 }
 

@@ -24,7 +24,7 @@ result<void> check_empty(std::string_view body);
 /// The response to CopyObject. A server sends its status before it copies, so only the body shows a success.
 result<void> check_copy_result(std::string_view xml);
 
-tl::unexpected<error> range_ignored();
+std::unexpected<error> range_ignored();
 
 /// The response to GetObject. errc::corrupt if the object ends before the range does.
 result<bytes> read_object(const http_outcome& response, std::optional<byte_range> range);

@@ -78,13 +78,13 @@ public:
                        .head = {"GET", client_.location().path_of(key)},
                        .object_max_bytes = range ? range->size_bytes : whole_object_max_bytes,
                        .read = [content, range](const http_outcome& response) {
-                         return read_object(response, range).map([&](bytes read) { *content = std::move(read); });
+                         return read_object(response, range).transform([&](bytes read) { *content = std::move(read); });
                        }};
     if (range)
       request.head.headers["range"] =
           "bytes=" + std::to_string(range->position) + '-' + std::to_string(range->position + range->size_bytes - 1);
     client_.send(std::move(request), [content, done = std::move(done)](result<void> outcome) {
-      done(outcome.map([&] { return std::move(*content); }));
+      done(outcome.transform([&] { return std::move(*content); }));
     });
   }
 
@@ -154,7 +154,7 @@ private:
   template <class T>
   bool refuse(result<void> valid, completion<T>& done) {
     if (!valid)
-      client_.post([why = valid.error(), done = std::move(done)] { done(tl::unexpected{why}); });
+      client_.post([why = valid.error(), done = std::move(done)] { done(std::unexpected{why}); });
     return !valid;
   }
 

@@ -105,7 +105,7 @@ private:
       else
         place.in_item(open_[level - 1]->items.size() - 1);
     }
-    failure = place.report("$").value();
+    failure = place.report("$").error();
     return false;
   }
 
@@ -130,7 +130,7 @@ result<value> parse(std::string_view text, input what) {
   tree_builder builder{mistake, is_record ? limits::record_values : limits::schema_values, what != input::record};
   if (!nlohmann::json::sax_parse(text.begin(), text.end(), &builder, nlohmann::json::input_format_t::json, true,
                                  what == input::schema_with_comments))
-    return tl::unexpected{std::move(builder.failure)};
+    return std::unexpected{std::move(builder.failure)};
   return std::move(builder.root);
 }
 

@@ -18,7 +18,7 @@ public:
   result<void> load(std::string_view text, const resolved_references& references) {
     for (const auto& [reference_name, target] : references)
       parsed_.references.emplace_back(reference_name, std::shared_ptr<const document>{target, &document_of(*target)});
-    return parse_document(text, parsed_).map([&] { text_ = json::to_text(parsed_.source); });
+    return parse_document(text, parsed_).transform([&] { text_ = json::to_text(parsed_.source); });
   }
 
   format type() const noexcept override { return format::json; }

@@ -149,10 +149,10 @@ result<void> parse_document(std::string_view text, document& parsed) {
     return fail(std::move(referenced));
   node_reader reader{parsed};
   if (!reader.read_root())
-    return tl::unexpected{reader.failure};
+    return std::unexpected{reader.failure};
   add_referenced(parsed, *referenced);
   if (!resolve_references(reader) || !finish_nodes(reader, parsed))
-    return tl::unexpected{reader.failure};
+    return std::unexpected{reader.failure};
   return {};
 }
 

@@ -69,7 +69,7 @@ public:
     return find_message(file(), message_name).and_then([&](const pb::Descriptor* found) {
       return encode_message(*found, json_text).and_then([&](const std::string& data) {
         auto payload = indexes_of(*found, implicit_) + data;
-        return message_in(payload).and_then(unambiguous).map([&](const auto&) { return std::move(payload); });
+        return message_in(payload).and_then(unambiguous).transform([&](const auto&) { return std::move(payload); });
       });
     });
   }

@@ -114,7 +114,7 @@ result<std::uint64_t> replica_copy::copy_range(const segment_info& segment, std:
   auto written = size == 0 ? result<void>{} : writer->write_at(from, buffer_.view());
   if (written && end == segment.size_bytes)
     written = writer->truncate(end);
-  return written.and_then([&] { return writer->sync(); }).map([&] { return std::uint64_t{size}; });
+  return written.and_then([&] { return writer->sync(); }).transform([&] { return std::uint64_t{size}; });
 }
 
 /// Readers rebuild an index that is missing.
@@ -143,7 +143,7 @@ result<partition_checkpoint> replica_copy::finish(recovered_partition source, co
     return state;
   return remove_others(state->segments)
       .and_then([&] { return fs_.sync_directory(partition_directory(options_.staging, options_.partition)); })
-      .map([&] { return std::move(*state); });
+      .transform([&] { return std::move(*state); });
 }
 
 result<partition_checkpoint> replica_copy::write_tail(recovered_partition source, const log_options& options,

@@ -56,13 +56,14 @@ struct aside_writer {
     auto target = source.and_then([&](const auto&) {
       return create({start.base, name.revision}, size - start.position);
     });
-    auto done = target.map([](const auto&) {});
+    auto done = target.transform([](const auto&) {});
     auto as_damage = [](const error& why) { return error{errc::corrupt, why.message()}; };
     std::string chunk(std::min<std::uint64_t>(size, aside_chunk_bytes), '\0');
     for (auto at = start.position; done && at < size; at += chunk.size())
-      done = (*source)->read_at(at, chunk.data(), chunk.size()).map_error(as_damage).and_then([&](std::size_t got) {
-        return (*target)->write_at(at - start.position, {chunk.data(), got});
-      });
+      done =
+          (*source)->read_at(at, chunk.data(), chunk.size()).transform_error(as_damage).and_then([&](std::size_t got) {
+            return (*target)->write_at(at - start.position, {chunk.data(), got});
+          });
     return done.and_then([&] { return (*target)->sync(); });
   }
 
@@ -124,7 +125,7 @@ result<std::string> set_aside(file_system& fs, const std::string& directory, con
         !written)
       done = std::move(written);
   if (!fs.exists(entry).value_or(true))
-    return done.map([] { return std::string{}; });
+    return done.transform([] { return std::string{}; });
   if (done && request.refill_epoch)
     done = write_file_atomically(fs, entry + "/refill", std::to_string(request.refill_epoch->value()));
   if (!done && request.refill_epoch) { // the replica keeps its log
@@ -134,7 +135,7 @@ result<std::string> set_aside(file_system& fs, const std::string& directory, con
   auto named = write_file_atomically(
       fs, entry + "/reason",
       request.reason + (done ? "" : " (INCOMPLETE: the disk was too full or damaged, so records are lost)"));
-  return (done ? named : done).map([&] { return entry; });
+  return (done ? named : done).transform([&] { return entry; });
 }
 
 result<std::string> aside_reason(file_system& fs, const std::string& entry) {

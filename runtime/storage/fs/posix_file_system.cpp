@@ -37,8 +37,8 @@ std::string reason(int number) {
   return strerror_r(number, text, sizeof text);
 }
 
-tl::unexpected<error> failure(int number, std::string_view operation, const std::string& path,
-                              std::optional<std::uint64_t> position = {}) {
+std::unexpected<error> failure(int number, std::string_view operation, const std::string& path,
+                               std::optional<std::uint64_t> position = {}) {
   std::string detail{operation};
   detail += " " + path;
   if (position)

@@ -159,7 +159,7 @@ public:
   result<std::uint64_t> free_bytes(const std::string& path) const override {
     auto place = place_of(path);
     auto reserved = place.disk && place.has_reserve ? place.disk->reserved_bytes() : 0;
-    return plain_.free_bytes(path).map([&](std::uint64_t free) { return std::max(free, free + reserved); });
+    return plain_.free_bytes(path).transform([&](std::uint64_t free) { return std::max(free, free + reserved); });
   }
   timestamp_ms modified_at(const std::string& path) const override { return plain_.modified_at(path); }
   std::uint64_t capacity_bytes(const std::string& path) const override { return plain_.capacity_bytes(path); }

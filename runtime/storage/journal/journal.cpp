@@ -34,10 +34,10 @@ std::string journal::path_of(journal_file_number number) const {
   return options_.directory + "/" + journal_file_name(number);
 }
 
-tl::unexpected<error> journal::broken(error why) {
+std::unexpected<error> journal::broken(error why) {
   if (!may_pass(why))
     poison_ = why;
-  return tl::unexpected<error>(std::move(why));
+  return std::unexpected<error>(std::move(why));
 }
 
 // --- opening ---
@@ -266,7 +266,7 @@ result<void> journal::write_group(aligned_buffer& group, journal_group_kind kind
 
 result<journal_sequence> journal::commit() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   if (notes_.empty())
     return last_sequence();
   if (auto room = ensure_room(pending_bytes() + block_size_bytes, kept_for_cuts()); !room)
@@ -306,7 +306,7 @@ void journal::withdraw(const topic_partition& partition, offset keep_from, offse
 
 result<void> journal::cut(const std::vector<std::pair<topic_partition, offset>>& ends) {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   aligned_buffer group;
   group.extend(journal_group_header_size_bytes);
   std::uint32_t crc = 0;
@@ -328,7 +328,7 @@ result<void> journal::cut(const std::vector<std::pair<topic_partition, offset>>&
 
 result<void> journal::seal() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   if (sealed_)
     return {};
   if (auto room = ensure_room(2 * block_size_bytes, kept_for_cuts()); !room)

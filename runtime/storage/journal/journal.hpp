@@ -232,7 +232,7 @@ private:
   result<void> fill(journal_file& target, std::uint64_t from, std::size_t most);
   std::string path_of(journal_file_number number) const;
   std::size_t files_in_all() const noexcept { return ledger_.files() + spares_.size() + strays_.size(); }
-  tl::unexpected<error> broken(error why);
+  std::unexpected<error> broken(error why);
 
   file_system& fs_;
   journal_options options_;

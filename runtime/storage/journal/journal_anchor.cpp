@@ -77,7 +77,7 @@ result<journal_place> read_anchor(file_system& fs, const std::string& home) {
   auto path = anchor_path(home);
   auto there = fs.exists(path);
   if (!there || !*there)
-    return there.map([](bool) { return journal_place{}; });
+    return there.transform([](bool) { return journal_place{}; });
   auto file = read_file(fs, path, anchor_bytes);
   if (!file)
     return fail(std::move(file));
@@ -126,7 +126,7 @@ result<void> journal_anchor::write_slot(const journal_place& place) {
   auto slot = *next_slot_;
   return fs_.open(anchor_path(home_), {.write = true, .data_sync = true})
       .and_then([&](const auto& to) { return to->write_at(position_of_slot(slot), encode_slot(place)); })
-      .map([&] {
+      .transform([&] {
         stored_ = place;
         stored_oldest_ = place.oldest;
         next_slot_ = 1 - slot;

@@ -15,7 +15,7 @@ void journal::begin_erasure() {
 result<journal::erasure_progress> journal::erase_some() {
   constexpr std::uint64_t step_bytes = 256 * limits::kib;
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   if (current_.number == last_to_erase_ && ledger_.files() == 1) { // only while flushing keeps up
     has_entries_ = true;                                           // also if they are from before a restart
     auto is_full = position_ + 2 * block_size_bytes > current_.size_bytes;

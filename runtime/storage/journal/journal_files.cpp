@@ -165,7 +165,7 @@ result<void> journal::enter_next_file() {
 
 result<void> journal::begin_next_file() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   auto has_next = !spares_.empty() || files_in_all() < options_.files_max;
   // A file without an entry would not be known after a restart, and stay.
   if (!has_next || !has_entries_ || position_ + 2 * block_size_bytes > current_.size_bytes)
@@ -196,7 +196,7 @@ result<journal_file_number> journal::oldest_anchored() {
 
 result<std::size_t> journal::release() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   auto numbers = ledger_.releasable();
   for (std::size_t i = 0; i < numbers.size(); ++i)
     ledger_.release_oldest();
@@ -231,7 +231,7 @@ result<std::size_t> journal::release() {
 result<void> journal::recycle(journal_file_number& which) {
   auto left = left_early_.extract(which);
   if (files_in_all() >= options_.files_max)
-    return fs_.remove(path_of(which)).map([&] { uses_.erase(which); });
+    return fs_.remove(path_of(which)).transform([&] { uses_.erase(which); });
   auto number = next_number_;
   ++next_number_;
   if (auto renamed = fs_.rename(path_of(which), path_of(number)); !renamed)
@@ -261,7 +261,7 @@ bool journal::pressure() const noexcept { return ledger_.files() * 2 > options_.
 
 result<bool> journal::prepare_next_file() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   result<void> done;
   if (current_.written_bytes < current_.size_bytes && position_ < current_.size_bytes) {
     done = fill(current_, std::max(current_.written_bytes, position_), fill_step_bytes);
@@ -287,7 +287,7 @@ result<bool> journal::prepare_next_file() {
 
 result<void> journal::fill_ahead() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   if (has_block_ready())
     return {};
   if (auto filled = fill(current_, position_, fill_ahead_bytes); !filled)

@@ -66,7 +66,7 @@ std::string mismatch_of(const scanned_journal& found, const journal_place& place
   return {};
 }
 
-tl::unexpected<error> refuse_absent(const file_system& fs, const journal_options& options, const std::string& volume) {
+std::unexpected<error> refuse_absent(const file_system& fs, const journal_options& options, const std::string& volume) {
   const auto names = fs.list(volume);
   const auto has_journals =
       names && std::ranges::any_of(*names, [](const std::string& name) { return name.starts_with(folder_prefix); });
@@ -109,7 +109,7 @@ result<scanned_journal> locate_journal(file_system& fs, const journal_options& o
   const auto is_inside = known.folder == journal_place::inside;
   const auto has_files = has_journal_files(fs, options.directory);
   if (!has_files || (!place && place.error() != errc::corrupt))
-    return tl::unexpected{has_files ? place.error() : has_files.error()};
+    return std::unexpected{has_files ? place.error() : has_files.error()};
   if (place && is_inside && *has_files)
     return scanned_journal{{options.directory}};
   const auto name = name_of_folder(known.folder);
@@ -198,7 +198,7 @@ public:
       done = options_.anchor->begin_session(found_.scan.last_session + 1);
       options_.directory = place_.folder;
     }
-    return done.map([this] { return std::move(options_); });
+    return done.transform([this] { return std::move(options_); });
   }
 
 private:
@@ -215,14 +215,14 @@ private:
     is_copy_ = place_.inode != 0 && place_.inode != fs_.identity(options_.directory).inode;
     if (is_inside())
       return {};
-    return lock(found_.folder).and_then([this] { return owner_of(fs_, found_.folder); }).map([this](const auto& owner) {
-      is_copy_ |= !owner.empty() && owner != home_;
-    });
+    return lock(found_.folder)
+        .and_then([this] { return owner_of(fs_, found_.folder); })
+        .transform([this](const auto& owner) { is_copy_ |= !owner.empty() && owner != home_; });
   }
 
   /// A copy of a running node's data directory names the same folder.
   result<void> lock(const std::string& folder) {
-    return fs_.lock(folder + "/lock").map([this](auto held) { lock_ = std::move(held); });
+    return fs_.lock(folder + "/lock").transform([this](auto held) { lock_ = std::move(held); });
   }
 
   result<void> store() {
@@ -236,7 +236,7 @@ private:
                     : encode_anchor(place_, options_.directory_id).and_then([&](const std::string& content) {
                         return write_file_atomically(fs_, path, content);
                       });
-    return done.map([this] { stored_ = place_; });
+    return done.transform([this] { stored_ = place_; });
   }
 
   /// The journal that was found is now in `folder`.
@@ -345,13 +345,13 @@ result<void> leave_journal_volume(file_system& fs, journal_options options) {
   options.directory = anchor->home();
   const journal_wish wish{
       .volume = {}, .on_mismatch = [](const std::string& why) -> result<void> { return fail(errc::corrupt, why); }};
-  return anchor->close().and_then([&] { return place_journal(fs, options, wish); }).map([](const auto&) {});
+  return anchor->close().and_then([&] { return place_journal(fs, options, wish); }).transform([](const auto&) {});
 }
 
 result<found_journal> find_journal(file_system& fs, const journal_options& options, const std::string& volume) {
   return locate_journal(fs, options, read_anchor(fs, options.directory),
                         volume.empty() ? "" : directories::normal_path(volume))
-      .map([](found_journal&& found) { return std::move(found); });
+      .transform([](found_journal&& found) { return std::move(found); });
 }
 
 std::vector<std::string> orphaned_journals(file_system& fs, const std::string& volume) {

@@ -262,13 +262,13 @@ result<void> partition_log::check_new_start(offset before, offset high_watermark
 }
 
 result<void> partition_log::delete_records_before(offset before, offset high_watermark, offset accepted_end) {
-  return check_new_start(before, high_watermark, accepted_end).map([&] {
+  return check_new_start(before, high_watermark, accepted_end).transform([&] {
     deletion_.before = std::max(deletion_.before, before);
   });
 }
 
 result<void> partition_log::evict_copy(eviction wanted, offset high_watermark, offset accepted_end) {
-  return check_new_start(wanted.end, high_watermark, accepted_end).map([&] {
+  return check_new_start(wanted.end, high_watermark, accepted_end).transform([&] {
     eviction_.end = std::max(eviction_.end, wanted.end);
   });
 }

@@ -83,16 +83,16 @@ std::string durable_log::path_of(std::uint64_t number) const {
   return options_.directory + "/" + durable_segment_name(number);
 }
 
-tl::unexpected<error> durable_log::broken(error why) {
+std::unexpected<error> durable_log::broken(error why) {
   if (!may_pass(why))
     poison_ = why;
-  return tl::unexpected<error>(std::move(why));
+  return std::unexpected<error>(std::move(why));
 }
 
 // --- opening ---
 
 result<void> durable_log::check(file_system& fs, const std::string& directory) {
-  return read(fs, directory).map([](const opened&) {});
+  return read(fs, directory).transform([](const opened&) {});
 }
 
 result<durable_log::opened> durable_log::read(file_system& fs, const std::string& directory) {
@@ -223,7 +223,7 @@ result<void> durable_log::begin_segment() {
 
 result<void> durable_log::compact_prefix(std::uint64_t index) {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   CHECK(index <= snapshot_index_, "only what the snapshot covers is given up");
   auto old = [&](const segment& s) { return s.max_index <= index; };
   if (old(segments_.back()) && position_ > std::min(left_at_bytes, options_.segment_size_bytes / 2))
@@ -277,7 +277,7 @@ result<void> durable_log::write_group(durable_group_kind kind, std::uint64_t ind
 
 result<void> durable_log::append(std::span<const durable_entry> entries) {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   if (entries.empty())
     return {};
   if (restart_due_)
@@ -314,7 +314,7 @@ result<void> durable_log::mark(durable_group_kind kind, std::uint64_t index) {
 
 result<void> durable_log::truncate_suffix(std::uint64_t index) {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   CHECK(index > snapshot_index_, "what the snapshot covers is not removed");
   if (index > last_index_)
     return {};
@@ -328,7 +328,7 @@ result<void> durable_log::truncate_suffix(std::uint64_t index) {
 
 result<void> durable_log::seal() {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   return sealed_ ? result<void>{} : mark(durable_group_kind::seal, 0);
 }
 
@@ -336,7 +336,7 @@ result<void> durable_log::seal() {
 
 result<void> durable_log::save(const durable_hard_state& state) {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   // What is committed may be on other nodes first; on this disk the commit index never runs ahead of the entries.
   auto stored = state;
   stored.commit = std::min(stored.commit, last_index_);
@@ -347,7 +347,7 @@ result<void> durable_log::save(const durable_hard_state& state) {
 
 result<void> durable_log::save(const durable_snapshot& snapshot) {
   if (poison_)
-    return tl::unexpected<error>(*poison_);
+    return std::unexpected<error>(*poison_);
   CHECK(snapshot.index >= snapshot_index_, "snapshots go forward");
   if (auto written = write_file_atomically(fs_, snapshot_path(options_.directory), encode(snapshot)); !written)
     return broken(std::move(written).error());

@@ -111,7 +111,7 @@ private:
   result<void> begin_segment();
   result<void> undo_write();
   std::string path_of(std::uint64_t number) const;
-  tl::unexpected<error> broken(error why);
+  std::unexpected<error> broken(error why);
 
   file_system& fs_;
   durable_log_options options_;

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view durable_segment_suffix = ".log";
 constexpr std::size_t durable_name_digits = 16;
 
-tl::unexpected<error> durable_file_damage(const std::string& path, std::uint64_t position, const std::string& what) {
+std::unexpected<error> durable_file_damage(const std::string& path, std::uint64_t position, const std::string& what) {
   return fail(errc::corrupt, path + " at " + std::to_string(position) + ": " + what);
 }
 

@@ -34,7 +34,7 @@ public:
   }
 
 private:
-  static tl::unexpected<error> corrupt(const std::string& path, std::uint64_t position, const std::string& what) {
+  static std::unexpected<error> corrupt(const std::string& path, std::uint64_t position, const std::string& what) {
     return fail(errc::corrupt, path + " at " + std::to_string(position) + ": " + what);
   }
 

@@ -74,7 +74,9 @@ std::optional<segment_check> log_verifier::next(std::int64_t now_ms) {
       if (now_ms >= range.checked_ms + range.backoff_ms)
         want(range.from, {range.end, true});
   is_stale_ = answers_step_ = false;
-  return in_flight_ = choose();
+  auto chosen = choose();
+  in_flight_ = chosen;
+  return chosen;
 }
 
 /// A step goes first: it comes at the scan's pace, so it cannot starve the rest.

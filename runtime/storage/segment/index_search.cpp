@@ -13,7 +13,7 @@ constexpr std::uint64_t index_slots_per_block = limits::block_size_bytes / index
 /// Slots that a concurrent truncation has removed read as holes.
 result<std::string> read_index_slots(const file& index, std::uint64_t first, std::uint64_t count) {
   std::string raw(count * index_entry_size_bytes, '\0');
-  return index.read_at(first * index_entry_size_bytes, raw.data(), raw.size()).map([&](std::size_t) {
+  return index.read_at(first * index_entry_size_bytes, raw.data(), raw.size()).transform([&](std::size_t) {
     return std::move(raw);
   });
 }

@@ -187,7 +187,7 @@ result<void> segment_reader::load_index(open_segment& segment, const segment_ext
 
 // It serves from memory if the file can't be replaced.
 result<void> segment_reader::rebuild_index(open_segment& segment, const segment_extent& extent) {
-  return make_index(*segment.log, extent).map([&](std::vector<index_entry> entries) {
+  return make_index(*segment.log, extent).transform([&](std::vector<index_entry> entries) {
     segment.index = std::move(entries);
     static_cast<void>(store_index(segment.key, segment.index));
   });
@@ -196,7 +196,7 @@ result<void> segment_reader::rebuild_index(open_segment& segment, const segment_
 result<segment_findings> segment_reader::verify(const segment_check& check) {
   if (check.what != segment_check::kind::index)
     return verify_segments(fs_, options_, check);
-  return replace_index(check.partition, check.segments.front()).map([] { return segment_findings{}; });
+  return replace_index(check.partition, check.segments.front()).transform([] { return segment_findings{}; });
 }
 
 result<void> segment_reader::replace_index(const topic_partition& partition, const segment_extent& extent) {
@@ -407,20 +407,20 @@ result<index_entry> segment_reader::take_batches(const segment_read& order, cons
 }
 
 /// `reached`: the offset from which on the segment is good again.
-tl::unexpected<error> segment_reader::note_rot(const open_segment& segment, const segment_walk::damage& damage,
-                                               offset reached) {
+std::unexpected<error> segment_reader::note_rot(const open_segment& segment, const segment_walk::damage& damage,
+                                                offset reached) {
   auto& [partition, name] = segment.key;
   rot_ = {partition, name, damage.position, damage.end - damage.position, damage.expected, reached};
   return fail(errc::corrupt, segment.log->path() + " at " + std::to_string(damage.position) + ": " + damage.sentence);
 }
 
-tl::unexpected<error> segment_reader::note_failure(const topic_partition& partition, const segment_extent& extent,
-                                                   offset from, const error& why) {
+std::unexpected<error> segment_reader::note_failure(const topic_partition& partition, const segment_extent& extent,
+                                                    offset from, const error& why) {
   if (!rot_ && !may_pass(why))
     rot_ = {partition, extent.name(), 0, 0, std::max(from, extent.base), extent.end};
   if (!may_pass(why)) // the disk may be right, and only a cache wrong
     static_cast<void>(fs_.open(segment_path(options_.directory, partition, extent.name()), {.drops_cache = true}));
-  return tl::unexpected{why};
+  return std::unexpected{why};
 }
 
 result<time_match> segment_reader::find_by_time(const segment_time_search& order) {

@@ -97,9 +97,9 @@ private:
   result<index_entry> take_batches(const segment_read& order, const segment_extent& extent, const open_segment& segment,
                                    range_source& source, const index_entry& start, std::size_t& largest_batch_bytes,
                                    segment_batches& out);
-  tl::unexpected<error> note_rot(const open_segment& segment, const segment_walk::damage& damage, offset reached);
-  tl::unexpected<error> note_failure(const topic_partition& partition, const segment_extent& extent, offset from,
-                                     const error& why);
+  std::unexpected<error> note_rot(const open_segment& segment, const segment_walk::damage& damage, offset reached);
+  std::unexpected<error> note_failure(const topic_partition& partition, const segment_extent& extent, offset from,
+                                      const error& why);
   void report(const std::string& sentence) const;
 
   file_system& fs_;

@@ -111,7 +111,7 @@ std::vector<result<flush_result>> segment_store::end_flush(flush_task& task) {
     if (outcome)
       note(request);
     results.push_back(outcome ? result<flush_result>{flush_result{request.partition, request.checkpoint.flushed_end}}
-                              : tl::unexpected{outcome.error()});
+                              : std::unexpected{outcome.error()});
   }
   return results;
 }

@@ -72,7 +72,7 @@ private:
       return index_entry{check_.from, *check_.position};
     if (check_.from <= segment_.base)
       return index_entry{segment_.base, 0};
-    return load_index().map(
+    return load_index().transform(
         [&](const decoded_index& index) { return index_floor(index.entries, segment_.base, check_.from); });
   }
 
@@ -144,7 +144,7 @@ private:
   }
 
   result<void> check_index() {
-    return load_index().map([&](const decoded_index& index) {
+    return load_index().transform([&](const decoded_index& index) {
       if (!index.damage.empty())
         out_.damage = path_of_index() + " at " + std::to_string(index.damage.front().position) + ": "
                       + index.damage.front().sentence;

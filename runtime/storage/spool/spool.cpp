@@ -74,7 +74,7 @@ result<bool> spool::recover_file(std::uint32_t number) {
   auto found = std::make_shared<part>(part{number, std::move(*opened), *size});
   auto read = [&](std::uint64_t position, std::uint64_t wanted) {
     auto data = bytes::allocate(std::min(wanted, *size));
-    return found->handle->read_at(position, data.mutable_data(), data.size()).map([&](std::size_t got) {
+    return found->handle->read_at(position, data.mutable_data(), data.size()).transform([&](std::size_t got) {
       return data.slice(0, got);
     });
   };

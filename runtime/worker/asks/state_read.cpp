@@ -152,8 +152,8 @@ result<read_message> decode_read_message(const bytes& data) {
     return read_message{id, std::move(decoded)};
   };
   if (data.view().starts_with('Q'))
-    return wire::decode<wire::read_actor_request>(body, 0).map(with_id);
-  return wire::decode<wire::read_actor_response>(body, 0).map(with_id);
+    return wire::decode<wire::read_actor_request>(body, 0).transform(with_id);
+  return wire::decode<wire::read_actor_response>(body, 0).transform(with_id);
 }
 
 } // namespace troupe::worker

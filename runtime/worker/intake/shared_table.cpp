@@ -8,7 +8,7 @@ namespace troupe::worker {
 
 result<std::optional<std::string>> shared_table::get(std::string_view key) const {
   const std::shared_lock lock{mutex_};
-  return is_complete_.map([&] {
+  return is_complete_.transform([&] {
     auto found = rows_.find(key);
     return found == rows_.end() ? std::nullopt : std::optional{found->second};
   });

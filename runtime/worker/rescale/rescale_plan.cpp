@@ -34,7 +34,7 @@ public:
                       + "; name each with --move if its entries follow their keys, or else with --leave");
     if (!split_keys_.empty())
       return fail(errc::invalid_argument, describe_split_keys());
-    return spread_common_rows().map([this] { return std::move(plan_); });
+    return spread_common_rows().transform([this] { return std::move(plan_); });
   }
 
 private:

@@ -33,7 +33,7 @@ result<std::unique_ptr<changelog_copy>> changelog_copy::open(std::shared_ptr<sta
     copy->complete_at_ms_ = read_time(*position, time_bytes);
   }
   if (!backend)
-    return tl::unexpected{local_state_error(backend.error())};
+    return std::unexpected{local_state_error(backend.error())};
   copy->backends_ = std::move(backends);
   copy->backend_ = *backend;
   copy->name_ = std::move(name);

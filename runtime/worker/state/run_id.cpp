@@ -23,7 +23,7 @@ result<void> ensure_run_id(state_store& stores, std::uint64_t random) {
     return {};
   std::ostringstream id;
   id << std::hex << std::setfill('0') << std::setw(run_id_digits) << random;
-  return stores.table(run_table).set(run_key, id.str()).map([&] { stores.accept(); });
+  return stores.table(run_table).set(run_key, id.str()).transform([&] { stores.accept(); });
 }
 
 bool has_handler_state(state_store& stores) { return stores.size_bytes() > stores.table(run_table).size_bytes(); }

@@ -26,7 +26,7 @@ public:
     if (found->is_open)
       return fail(errc::in_use, "it is still open");
     if (found->fault)
-      return tl::unexpected{*found->fault};
+      return std::unexpected{*found->fault};
     return std::make_shared<backend>(found);
   }
 

@@ -38,7 +38,7 @@ inline result<std::vector<std::string>> add_to_join(state_table& table, const jo
   append_time(key, std::ssize(rows_between(record.is_left, record.time_ms, record.time_ms)));
   std::string value;
   append_time(value, record.time_ms + window_ms + grace_ms + 1);
-  return table.set(key, value.append(record.value)).map([&] {
+  return table.set(key, value.append(record.value)).transform([&] {
     return rows_between(!record.is_left, record.time_ms - window_ms, record.time_ms + window_ms);
   });
 }

@@ -64,7 +64,7 @@ result<bool> window_table::add_to_fixed(std::string_view key, std::int64_t time_
     if (const auto* found = table_.find(row_key))
       values.emplace_back(without_prefix(*found, 2 * time_bytes));
     auto value = window_value({key, start_ms, end_ms, end_ms + spans_.grace_ms, aggregate(values)});
-    is_added = table_.move_in(row_key, std::move(value)).map([] { return true; });
+    is_added = table_.move_in(row_key, std::move(value)).transform([] { return true; });
   };
   for (const auto& [start_ms, end_ms] : given)
     add_to(start_ms, end_ms);
@@ -136,7 +136,7 @@ result<std::int64_t> window_table::apply_grace(std::int64_t watermark_ms) {
   append_time(row, spans_.grace_ms);
   if (spans_.advance_ms == 0) // earlier releases ignore it
     row += 'S';
-  return periods.set(table_.name(), row).map([&] { return closed_until_ms + spans_.grace_ms; });
+  return periods.set(table_.name(), row).transform([&] { return closed_until_ms + spans_.grace_ms; });
 }
 
 std::vector<window_row> window_table::open(std::string_view key) {

@@ -175,7 +175,7 @@ CAF_TEST(nodes_that_share_a_directory_do_not_prune_each_others_folders) {
     blocking_store calls{*store};
     result<void> outcome;
     for (int i = 0; i < 150 && outcome; ++i)
-      outcome = calls.put(key, {}).and_then([&] { return calls.list("").map([](auto) {}); }).and_then([&] {
+      outcome = calls.put(key, {}).and_then([&] { return calls.list("").transform([](auto) {}); }).and_then([&] {
         return calls.remove({key});
       });
     return outcome;

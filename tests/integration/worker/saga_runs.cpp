@@ -149,7 +149,7 @@ private:
 
   void rescale(const std::string& actor, std::int32_t instances) {
     interrupt_and_repeat(actor, [&](admin_client& admin) {
-      return operations::rescale_actor(admin, actor, {instances}).map([](const auto&) {});
+      return operations::rescale_actor(admin, actor, {instances}).transform([](const auto&) {});
     });
     resume(actor);
   }
@@ -159,7 +159,7 @@ private:
   void rename_transfers() {
     interrupt_and_repeat(transfers_, [&](admin_client& admin) {
       const auto done = operations::rename_actor(admin, "transfers", "payments");
-      return done || !admin_requests::find_actor(admin, "transfers") ? result<void>{} : done.map([](bool) {});
+      return done || !admin_requests::find_actor(admin, "transfers") ? result<void>{} : done.transform([](bool) {});
     });
     resume(transfers_ = "payments");
   }

@@ -33,7 +33,7 @@ result<recovered_logs> recover_logs(test::simulated_file_system& disk, const con
   options.journal.file_size_bytes = static_cast<std::uint64_t>(node.journal_file_bytes);
   options.journal.group_max_bytes = limits::block_size_bytes;
   options.journal_volume = volume;
-  return storage::open_data_directory(disk, options).map([](storage::data_directory&& opened) {
+  return storage::open_data_directory(disk, options).transform([](storage::data_directory&& opened) {
     recovered_logs found{.reports_damage = !opened.report.damage.empty()};
     for (auto& [name, state] : opened.partitions) {
       auto end = state.checkpoint.flushed_end;

@@ -88,7 +88,7 @@ void operator_steps::refill() {
                         old_end = offset{log.end};
                       return operations::begin_refill(admin, target);
                     });
-                    return emptied.map([](leader_epoch) {});
+                    return emptied.transform([](leader_epoch) {});
                   });
   // Between the description and the refill, tiering may have released all those records, or a request deleted them.
   const auto* after = cluster().image().find_partition(name);

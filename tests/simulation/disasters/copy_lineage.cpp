@@ -198,7 +198,7 @@ private:
     }
     const offset end{oldest.records.rbegin()->first + 1};
     driver_.await_admin(site_, "the deletion of the records of " + oldest.name, [&](admin_client& admin) {
-      return admin.delete_records(oldest.name, {{partition_id{0}, end}}).map([](const auto&) {});
+      return admin.delete_records(oldest.name, {{partition_id{0}, end}}).transform([](const auto&) {});
     });
     oldest.records.clear();
   }

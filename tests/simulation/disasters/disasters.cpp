@@ -282,7 +282,7 @@ void disaster_course::start_afresh(site& next) {
   driver_.world.records.check_readable(read, next.drawn.name);
   for (const auto& where : next.known.live_places(std::nullopt))
     driver_.await_admin(next, "the end of " + where.to_string(), [&](admin_client& admin) {
-      return admin.list_offsets(where.topic, admin_client::latest).map([&](auto ends) {
+      return admin.list_offsets(where.topic, admin_client::latest).transform([&](auto ends) {
         auto& facts = next.known.facts(where);
         facts.first_offset = ends[partition_id{where.partition}].value();
         facts.may_lack.emplace_back(0, facts.first_offset);

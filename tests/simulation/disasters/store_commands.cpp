@@ -134,7 +134,7 @@ void close_tier_gaps(driver& runs, site& at) {
   auto close = [&](const operations::upkeep& run) -> result<void> {
     const auto cluster = operations::describe_store(run, true);
     if (!cluster || std::ranges::none_of(cluster->topics, has_gap))
-      return cluster.map([](const auto&) {});
+      return cluster.transform([](const auto&) {});
     for (const auto& one : operations::plan_repairs(run).value_or(std::vector<operations::partition_repair>{})) {
       const auto* state = at.image().find_partition(one.name);
       if (!one.plan.raises_end || !state)
@@ -156,7 +156,7 @@ attach_result attach_tiers(driver& runs, site& at, operations::kept_history keep
                            const std::vector<std::string>& topics) {
   attach_result done;
   auto attach = [&](const operations::upkeep& run) {
-    auto planned = operations::plan_attachment(run).map([&](const auto& plan) { done.plan = plan; });
+    auto planned = operations::plan_attachment(run).transform([&](const auto& plan) { done.plan = plan; });
     if (!planned || !done.plan.needs_choice())
       return planned;
     auto unblocked = without_problems(done.plan.blockers());
@@ -224,7 +224,7 @@ void lose_and_repair_object(driver& runs, site& at, const census& read) {
   std::int64_t local_start = 0;
   runs.await_admin(at, "the local start", [&](admin_client& admin) {
     return admin.list_offsets(before.where.topic, timestamp_ms{list_offset::earliest_local})
-        .map([&](const auto& starts) { local_start = starts.at(name.partition).value(); });
+        .transform([&](const auto& starts) { local_start = starts.at(name.partition).value(); });
   });
   runs.await("`tier repair`", [&] { return repair_tiers(runs, at); });
   std::optional<log_copy> after;

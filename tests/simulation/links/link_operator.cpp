@@ -56,7 +56,7 @@ std::string link_operator::set_paused(bool is_paused) {
   return run(is_paused ? "pause" : "resume", [&](admin_client& admin) {
     return operations::read_link(admin, whole())
         .and_then([&](const auto& now) { return operations::set_link_paused(admin, whole(), now, is_paused, false); })
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   });
 }
 
@@ -70,7 +70,7 @@ std::string link_operator::change(const std::string& name, metadata::link_action
     else if (action == metadata::link_action::remove)
       plan = operations::plan_link_deletion(admin, whole(), true);
     else
-      plan = operations::read_link(admin, whole()).map([&](const auto& now) {
+      plan = operations::read_link(admin, whole()).transform([&](const auto& now) {
         return operations::plan_link_failover(admin, whole(), now);
       });
     if (plan && strings::join(plan->losses.warnings, " ").find("could not be checked") != std::string::npos)

@@ -151,7 +151,9 @@ private:
   void check_actor(bool may_be_stopped) {
     auto is_stopped = false;
     driver_.await_admin(cluster(), "the actor", [&](admin_client& admin) {
-      return admin_requests::find_actor(admin, actor_name).map([&](const auto& actor) { is_stopped = actor.paused; });
+      return admin_requests::find_actor(admin, actor_name).transform([&](const auto& actor) {
+        is_stopped = actor.paused;
+      });
     });
     fail_if(is_stopped && !may_be_stopped ? "the actor is paused" : "");
     std::vector<std::int64_t> ends;
@@ -336,7 +338,7 @@ private:
       check_records(name);
     check_actor(false);
     driver_.await_admin(cluster(), "the offsets of the group", [this](admin_client& admin) {
-      return admin.committed_offsets(reading_group).map([this](const auto& found) {
+      return admin.committed_offsets(reading_group).transform([this](const auto& found) {
         fail_if(found == group_offsets_ ? "" : "the group has other offsets than in the backup");
       });
     });

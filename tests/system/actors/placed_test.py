@@ -245,8 +245,10 @@ def queue_workers():
         )
         second = process.launch(command, broker.folder / "second.log")
         process.wait_until(
-            lambda: sorted(process.run([*kcat, "out", "-Ceq", "-K="]).stdout.split())
-            == [b"crash=2", b"plain=1", b"throw=3"],
+            lambda: (
+                sorted(process.run([*kcat, "out", "-Ceq", "-K="]).stdout.split())
+                == [b"crash=2", b"plain=1", b"throw=3"]
+            ),
             60,
             "each record once",
             0.2,

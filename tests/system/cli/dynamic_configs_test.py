@@ -16,8 +16,9 @@ def alter(broker, *arguments):
     before = broker.log_text().count(" is now ")
     broker.run("cluster", "config", "alter", *arguments)
     process.wait_until(
-        lambda: broker.log_text().count(" is now ")
-        >= before + sum(one.startswith(("-c", "--reset")) for one in arguments),
+        lambda: (
+            broker.log_text().count(" is now ") >= before + sum(one.startswith(("-c", "--reset")) for one in arguments)
+        ),
         30,
         f"the effect of {arguments}",
     )

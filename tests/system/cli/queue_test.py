@@ -74,8 +74,10 @@ def members_share_a_partition(broker):
         "group", "config", topic, "-c", "share.auto.offset.reset=earliest", "-c", "share_record_lock_duration_ms=20s"
     )
     process.wait_until(
-        lambda: {c["value"] for c in broker.run("group", "config", topic, "--json").rows if c["source"] == "group"}
-        == {"earliest", "20000"},
+        lambda: (
+            {c["value"] for c in broker.run("group", "config", topic, "--json").rows if c["source"] == "group"}
+            == {"earliest", "20000"}
+        ),
         20,
         "the configs",
         0.1,

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 for program in node npm go kcat; do
-  command -v "$program" > /dev/null || { echo "clients: $program is missing: apt-get install python3-venv nodejs npm golang-go kcat" >&2; exit 2; }
+  command -v "$program" > /dev/null || { echo "clients: $program is missing" >&2; exit 2; }
 done
 export TROUPE_BIN="${TROUPE_BIN:-$PWD/${TROUPE_BUILD:-build/release}/troupe}"
 exec python3 tests/system/clients/outside_clients.py "$@"

@@ -20,7 +20,7 @@ FORMATS = ("avro", "json", "protobuf")
 
 
 def confluent_schemas_python():
-    return environment("confluent-schemas", ["confluent-kafka[avro,protobuf,json,schemaregistry]==2.16.1"])
+    return environment("confluent-schemas", ["confluent-kafka[avro,protobuf,json,schemaregistry]==2.16.2"])
 
 
 CLIENTS = {

@@ -18,7 +18,7 @@ NPM_PACKAGES = [
     "eventsource3@npm:eventsource@3.0.7",
     "eventsource4@npm:eventsource@4.0.0",
     "event-source-polyfill@1.0.31",
-    "winston@3.17.0",
+    "winston@3.19.0",
 ]
 
 
@@ -31,7 +31,7 @@ FOLLOWERS = {
     "eventsource_3": lambda: javascript(HERE / "event_source.js", "eventsource3"),
     "eventsource_4": lambda: javascript(HERE / "event_source.js", "eventsource4"),
     "polyfill": lambda: javascript(HERE / "event_source.js", "event-source-polyfill"),
-    "httpx_sse": lambda: [environment("httpx-sse", ["httpx==0.28.1", "httpx-sse==0.4.1"]), HERE / "event_source.py"],
+    "httpx_sse": lambda: [environment("httpx-sse", ["httpx==0.29.0", "httpx-sse==0.4.3"]), HERE / "event_source.py"],
 }
 
 

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 for program in gcc g++ make npm dpkg-source javac mvn openssl; do
-  command -v "$program" > /dev/null || { echo "compat: $program is missing: apt-get install build-essential dpkg-dev npm default-jdk-headless maven openssl" >&2; exit 2; }
+  command -v "$program" > /dev/null || { echo "compat: $program is missing" >&2; exit 2; }
 done
 for header in zlib.h openssl/ssl.h zstd.h rapidjson/document.h; do
   [ -e "/usr/include/$header" ] || [ -e "/usr/include/$(gcc -print-multiarch)/$header" ] \

@@ -13,7 +13,7 @@ trap 'rm -rf --one-file-system "$work"' EXIT
 
 python3 -m venv "$work/venv"
 "$work/venv/bin/pip" -q --disable-pip-version-check install --no-compile build/dist/*.whl \
-  pytest==8.4.1 pytest-xdist==3.8.0 confluent-kafka
+  pytest==9.2.0 pytest-xdist==3.9.0 confluent-kafka
 cp tests/system/deploy/wheel_cases.py "$work/test_wheel.py"
 "${isolated[@]}" env -i -C "$work" TMPDIR="$work" timeout 600 venv/bin/pytest -q -n 2 -W error test_wheel.py
 

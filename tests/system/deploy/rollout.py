@@ -53,7 +53,7 @@ class Site:
         others = set(range(3)) - {ordinal}
         try:
             is_safe = all(map(self.kubelet.runs, others)) and others <= self.in_sync(ordinal)
-        except (OSError, AttributeError):
+        except OSError, AttributeError:
             is_safe = False
         self.stopped.append(ordinal)
         if not is_safe:

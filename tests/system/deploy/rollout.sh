@@ -10,7 +10,7 @@ export PYTHONPATH=$PWD/tests/support:$PWD/tests/system/faults PYTHONDONTWRITEBYT
 isolated=(unshare --net --pid --mount-proc --kill-child)
 command -v micromamba > /dev/null || { echo "SKIPPED  rollout: micromamba is missing; it installs Kubernetes from conda-forge"; exit 0; }
 "${isolated[@]}" ip link add left type veth peer name right || { echo "SKIPPED  rollout: creating namespaces needs root"; exit 0; }
-python=$(python3 -c 'import packages; print(packages.environment("rollout", ["PyYAML==6.0.2"]))')
+python=$(python3 -c 'import packages; print(packages.environment("rollout", ["PyYAML==6.0.5"]))')
 (cd tests/system/deploy && "$python" -c 'import helm; helm.program()')
 if [ $# -eq 0 ]; then
   scripts=(rollout topology)

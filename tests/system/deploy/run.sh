@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../../.."
 export PYTHONPATH=$PWD/tests/support:$PWD/tests/system/faults PYTHONDONTWRITEBYTECODE=1
 python=$(python3 -c 'import packages
-print(packages.environment("deploy", ["PyYAML==6.0.2", "kubernetes-validate==1.37.0", "check-jsonschema==0.39.0"]))')
+print(packages.environment("deploy", ["PyYAML==6.0.5", "kubernetes-validate==1.37.0", "check-jsonschema==0.40.0"]))')
 "$python" tests/system/deploy/manifests.py
 if command -v micromamba > /dev/null; then
   "$python" tests/system/deploy/chart.py # installs Helm, which the next test cannot download

@@ -56,7 +56,7 @@ class SmallBatches:
                         return
                     check(previous not in self.acknowledged[partition], f"offset {previous} was acknowledged twice")
                     self.acknowledged[partition][previous] = batch
-        except (OSError, ValueError):
+        except OSError, ValueError:
             if not self.is_dying.is_set():
                 raise
 

@@ -91,8 +91,10 @@ def topics_and_groups_move_one_at_a_time(source, target):
         "what it reads after going back",
     )
     link.until(
-        lambda status: {group["name"]: group["state"] for group in status["groups"]}
-        == {"billing": "moved", ESCAPING_GROUP: "synced"}
+        lambda status: (
+            {group["name"]: group["state"] for group in status["groups"]}
+            == {"billing": "moved", ESCAPING_GROUP: "synced"}
+        )
     )
     check_contains(link("status", "--wait", "--group", "biling", code=1), "has no offsets")
     check_contains(link("status", "--wait", "--group", "private", code=1), "is not selected")

@@ -142,9 +142,11 @@ def a_compacted_mirror_that_missed_a_tombstone_gets_another(kafka):
         check_equal([one["offset"] for one in link.differences()], [3], "what `link verify` finds")
         link("resume")
         expect(
-            lambda: link.topic("stale")["lag"] == 0
-            and [record["payload"] for record in records(target, "stale") if record["key"] == "k3"][-1:]
-            in ([], [None]),
+            lambda: (
+                link.topic("stale")["lag"] == 0
+                and [record["payload"] for record in records(target, "stale") if record["key"] == "k3"][-1:]
+                in ([], [None])
+            ),
             True,
             "the deletion at the mirror",
         )

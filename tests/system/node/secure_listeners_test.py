@@ -38,7 +38,7 @@ def is_served(connect, *args):
     try:
         with connect(*args) as connection:
             return connection.api_versions()[0] == 0
-    except (ConnectionError, ssl.SSLError):
+    except ConnectionError, ssl.SSLError:
         return False
 
 

@@ -11,7 +11,7 @@ import report
 from commands import run
 from report import check, check_contains, check_equal
 
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(mistakes LANGUAGES CXX)
 find_package(troupe REQUIRED)
 add_executable(mistakes main.cpp)

@@ -8,7 +8,7 @@ import packages
 from commands import run
 
 FOLDER = node.ROOT / "build/tsan-caf"
-COMPILE = ["clang++-19", "-std=c++14", "-O1", "-g1", "-w", "-fsanitize=thread", "-fPIC", "-shared"]
+COMPILE = ["clang++-22", "-std=c++14", "-O1", "-g1", "-w", "-fsanitize=thread", "-fPIC", "-shared"]
 
 
 def build(name):

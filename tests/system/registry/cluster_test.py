@@ -28,7 +28,7 @@ def register_until(stop, brokers, writer, acknowledged):
             status, answer = choose(brokers.members).registry.call(
                 "POST", f"/subjects/{subject}/versions", {"schema": avro_record(f"f{number}?")}
             )
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             continue  # that node is down
         check(status == 200, f"a living node must retry through the failover: {answer}")
         acknowledged.append((subject, answer["version"], answer["id"], number))

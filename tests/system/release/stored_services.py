@@ -20,8 +20,10 @@ def archive(broker, value):
     (before,) = nodes[0].command("topic", "offsets", "archive")
     nodes[0].produce("archive", [value])
     process.wait_until(
-        lambda: released.tier_status(nodes[0], "archive").get("local_start", 0) > before["end_offset"]
-        and not any(stored_state.in_segments(one, value.encode()) for one in nodes),
+        lambda: (
+            released.tier_status(nodes[0], "archive").get("local_start", 0) > before["end_offset"]
+            and not any(stored_state.in_segments(one, value.encode()) for one in nodes)
+        ),
         60,
         "local retention",
         step_s=0.2,

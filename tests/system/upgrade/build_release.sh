@@ -24,6 +24,7 @@ if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then
   git archive "$commit" | tar -x -C "$source"
   echo "$commit" > "$source/commit"
 fi
+export CXX=/usr/bin/g++ # Debian's GCC, with which these releases were made
 make -C "$source" build
 cmake "$source/build/release" -DTROUPE_TESTS=ON > /dev/null # since 0.4.0, `make build` leaves out the examples
 cmake --build "$source/build/release" -j "$(nproc)" --target "$target"

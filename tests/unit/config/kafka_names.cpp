@@ -13,9 +13,9 @@ namespace {
 checked<topology> read_typed(std::string_view text, std::vector<std::string> settings) {
   topology_request request;
   request.changes.settings = std::move(settings);
-  request.read_topic_option = [](std::string_view name, std::string_view value) -> tl::expected<std::string, refusal> {
+  request.read_topic_option = [](std::string_view name, std::string_view value) -> std::expected<std::string, refusal> {
     if (name == "replicas" || name == "num.partitions")
-      return tl::unexpected(refusal{"unknown", {}});
+      return std::unexpected(refusal{"unknown", {}});
     return std::string{value};
   };
   return parse_topology(text, "node.toml", request);

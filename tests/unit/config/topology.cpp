@@ -176,9 +176,9 @@ CAF_TEST(certificates as the command makes them) {
 
 CAF_TEST(topics with their options) {
   topology_request request;
-  request.read_topic_option = [](std::string_view name, std::string_view value) -> tl::expected<std::string, refusal> {
+  request.read_topic_option = [](std::string_view name, std::string_view value) -> std::expected<std::string, refusal> {
     if (name == "retention.m")
-      return tl::unexpected(refusal{"no option 'retention.m'", "did you mean 'retention.ms'?"});
+      return std::unexpected(refusal{"no option 'retention.m'", "did you mean 'retention.ms'?"});
     return std::string{value} + "!";
   };
   auto cluster = cluster_of("[[topic]]\nname = 'orders'\npartitions = 6\nreplication_factor = 1\nretention.ms = '7d'\n"

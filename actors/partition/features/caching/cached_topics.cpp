@@ -43,7 +43,7 @@ result<void> cached_topics::recover(std::string_view file) {
     else if (const auto* named = std::get_if<metadata::cluster_record>(&one))
       boot = named->cluster_id;
   is_file_current_ = false;
-  auto is_whole = boot ? spool_.recover() : files_.remove_all(spool_path()).map([] { return false; });
+  auto is_whole = boot ? spool_.recover() : files_.remove_all(spool_path()).transform([] { return false; });
   if (!is_whole)
     return fail(std::move(is_whole));
   for (const auto& name : spool_.partitions())

@@ -147,7 +147,7 @@ void leader_uploads::read(offset from, offset limit, std::size_t max_bytes,
   if (plan && plan->batches.empty())
     later(fail(errc::offset_not_available, "no whole batch follows offset " + std::to_string(from.value())));
   else
-    later(std::move(plan).map([](storage::read_plan&& found) { return std::move(found.batches); }));
+    later(std::move(plan).transform([](storage::read_plan&& found) { return std::move(found.batches); }));
 }
 
 void leader_uploads::on_read(fetch_reply& reply) {

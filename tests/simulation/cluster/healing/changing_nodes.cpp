@@ -262,7 +262,7 @@ public:
 private:
   result<void> recover(int survivor, const std::vector<int>& stopped) {
     auto planned = recover_quorum(node(survivor));
-    auto done = planned.map([](const auto&) {});
+    auto done = planned.transform([](const auto&) {});
     for (auto place : stopped)
       if (done && place != survivor)
         done = rejoin_quorum(node(place), planned->lineage);

@@ -1,5 +1,5 @@
 # A project of somebody else's that uses Troupe as a library.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES CXX)
 find_package(troupe 0.9 REQUIRED) # a later release satisfies an earlier version
 find_package(troupe ${TROUPE_EXPECTED} EXACT REQUIRED)

@@ -14,7 +14,7 @@ struct fixture : share::share_rig {
     share_heartbeat what{member, member_epoch};
     if (member_epoch == 0)
       what.topics = {"t"};
-    return serve(what).map([](const group_answer& reply) { return std::get<consumer_heartbeat_reply>(reply); });
+    return serve(what).transform([](const group_answer& reply) { return std::get<consumer_heartbeat_reply>(reply); });
   }
   auto states() { return std::get<share_states_reply>(*serve(describe_share_offsets{})).states; }
 };

@@ -266,7 +266,7 @@ struct tier_rig : metadata::controller_fixture {
     for (auto deadline_ms = time_ms() + 120'000;; pass(1)) {
       CHECK(time_ms() < deadline_ms, "a read ends");
       if (auto found = attempt(); !found || *found)
-        return found.map([](auto& value) { return std::move(*value); });
+        return found.transform([](auto& value) { return std::move(*value); });
     }
   }
 
