@@ -8,10 +8,18 @@ file(GLOB_RECURSE names RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/web CONFIGURE_DEPEN
 list(TRANSFORM names PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/web/ OUTPUT_VARIABLE files)
 list(APPEND names lib/chart.min.js)
 list(APPEND files ${TROUPE_CHART_JS})
-foreach(name dagre.min.js diff.min.js preact.umd.js hooks.umd.js licenses.txt)
+foreach(name dagre.min.js diff.min.js licenses.txt)
   list(APPEND names lib/${name})
   list(APPEND files ${PROJECT_SOURCE_DIR}/third_party/${name})
 endforeach()
+# The hooks import Preact by its package name. That needs an inline import map, which the Content-Security-Policy forbids.
+set(hooks_module ${PROJECT_SOURCE_DIR}/third_party/hooks.mjs)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${hooks_module})
+file(READ ${hooks_module} hooks)
+string(REPLACE [[from"preact"]] [[from"./preact.js"]] hooks "${hooks}")
+file(CONFIGURE OUTPUT hooks.js CONTENT "@hooks@" @ONLY)
+list(APPEND names lib/preact.js lib/hooks.js)
+list(APPEND files ${PROJECT_SOURCE_DIR}/third_party/preact.mjs ${CMAKE_CURRENT_BINARY_DIR}/hooks.js)
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cpp)
 add_custom_command(OUTPUT ${embedded}
   COMMAND ${CMAKE_COMMAND} -D "NAMES=${names}" -D "FILES=${files}" -D OUT=${embedded} -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake

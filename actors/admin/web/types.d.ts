@@ -1,7 +1,5 @@
 // The libraries that index.html loads, and the responses of the /v2/ routes.
 
-declare const preact: typeof import("preact");
-declare const preactHooks: typeof import("preact/hooks");
 declare const Chart: typeof import("chart.js").Chart;
 declare const dagre: typeof import("@dagrejs/dagre");
 declare const Diff: typeof import("diff");

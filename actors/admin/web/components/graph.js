@@ -18,11 +18,13 @@ function layOut(vertices, edges) {
   return graph;
 }
 
-/** A curve from side to side, through the bends that lead it around other vertices. @param {ReturnType<layOut>} layout @param {Edge} edge */
+/** A curve from side to side, through the bends that lead it around other vertices. @param {ReturnType<typeof layOut>} layout @param {Edge} edge */
 function edgePath(layout, edge) {
   const [from, to] = [layout.node(edge.from), layout.node(edge.to)];
   const [side, shift] = to.x > from.x ? [WIDTH / 2, 0] : [-WIDTH / 2, HEIGHT / 4];
-  const bends = layout.edge(edge.from, edge.to).points.slice(1, -1).filter((_, i) => i % 2 === 1);
+  /** @type {{x: number, y: number}[]} */
+  const route = layout.edge(edge.from, edge.to).points;
+  const bends = route.slice(1, -1).filter((_, i) => i % 2 === 1);
   const points = [{ x: from.x + side, y: from.y + shift }, ...bends.flatMap(({ x, y }) => [{ x: x - side, y }, { x: x + side, y }]),
     { x: to.x - side, y: to.y + shift }];
   return points.map(({ x, y }, i) => {
