@@ -115,15 +115,15 @@ def an_export_reads_each_record_about_once(broker):
 @cases.case
 def a_dry_run_is_refused_like_the_deletion(_):
     registry = {"schema_registry_listener": f"127.0.0.1:{process.free_port()}"}
-    for settings, words in (
-        (registry, "while schema_registry_listener"),
-        ({"delete_topic_enable": "false"}, "DELETION_DISABLED"),
+    for settings, words, console_words in (
+        (registry, "while schema_registry_listener", "while schema_registry_listener"),
+        ({"delete_topic_enable": "false"}, "DELETION_DISABLED", "topic deletion disabled"),
     ):
         with started(**settings) as broker:
             broker.run("topic", "create", "_schemas", "-o", "cleanup.policy=compact", "--if-not-exists")
             for flags in [], ["--dry-run"]:
                 check_contains(broker.refused("topic", "delete", "_schemas", *flags), words)
-                console_of(broker).refuses(400, words, "topics/delete", name="_schemas", dry_run=bool(flags))
+                console_of(broker).refuses(400, console_words, "topics/delete", name="_schemas", dry_run=bool(flags))
 
 
 @cases.case
