@@ -71,7 +71,7 @@ void guard_child(int parent, const sigset_t& blocked, const std::function<void(i
   ::setpgid(0, 0);
   ::signal(SIGCHLD, SIG_DFL);
   const auto self = ::getpid();
-  const auto child = ::fork();
+  const auto child = ::vfork(); // copying the page tables once more would take longer than a small job
   if (child == 0)
     execute(self);
   if (child < 0) {
@@ -104,10 +104,10 @@ void guard_child(int parent, const sigset_t& blocked, const std::function<void(i
 
 } // namespace
 
-tl::expected<int, int> run_guarded(const std::stop_token& stop, const std::function<void(int)>& execute) {
+std::expected<int, int> run_guarded(const std::stop_token& stop, const std::function<void(int)>& execute) {
   auto* memory = ::mmap(nullptr, sizeof(guard_report), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (memory == MAP_FAILED)
-    return tl::unexpected{errno};
+    return std::unexpected{errno};
   const std::shared_ptr<guard_report> report{new (memory) guard_report,
                                              [](void* at) { ::munmap(at, sizeof(guard_report)); }};
   sigset_t all;
@@ -131,7 +131,7 @@ tl::expected<int, int> run_guarded(const std::stop_token& stop, const std::funct
     ::waitpid(guard, nullptr, 0);
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (report->fork_error != 0)
-    return tl::unexpected{report->fork_error};
+    return std::unexpected{report->fork_error};
   return report->wait_status;
 }
 
