@@ -28,12 +28,12 @@ endfunction()
 # spdlog. A header precompiled with optimization cannot be used without it, so there are two.
 function(troupe_precompile target kind)
   set(owner precompiled-${kind})
-  set(options "")
+  set(options $<$<NOT:$<CONFIG:Release>>:-D_GLIBCXX_NO_ASSERTIONS>) # for CAF: see install.cmake
   if(kind STREQUAL "unoptimized")
-    set(options -O0)
+    set(options -O0 -D_GLIBCXX_NO_ASSERTIONS)
   elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     # -O2 implies these, and the sources with -O1 or -Og must match the header.
-    set(options -munroll-only-small-loops -mvzeroupper)
+    list(APPEND options -munroll-only-small-loops -mvzeroupper)
   endif()
   if(NOT TARGET ${owner})
     file(CONFIGURE OUTPUT ${owner}.cpp CONTENT "")

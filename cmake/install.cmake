@@ -8,6 +8,9 @@ get_property(rooms GLOBAL PROPERTY TROUPE_ROOMS)
 add_library(troupe_rooms INTERFACE)
 set_target_properties(troupe_rooms PROPERTIES EXPORT_NAME troupe)
 target_link_libraries(troupe_rooms INTERFACE ${rooms})
+# To spawn a function without arguments, CAF dereferences a null pointer to an empty tuple. That is harmless, but
+# without optimization libstdc++ checks for it and aborts.
+target_compile_definitions(troupe_rooms INTERFACE _GLIBCXX_NO_ASSERTIONS)
 add_library(troupe::troupe ALIAS troupe_rooms)
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(troupe-programs)

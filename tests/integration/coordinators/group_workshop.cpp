@@ -103,7 +103,8 @@ coordinator::commit_offsets group_workshop::commit_of(std::int64_t at, const std
 
 std::int64_t group_workshop::committed(const std::string& topic) {
   for (int tries = 0; tries < 600; ++tries) {
-    auto number = leader() < 0 ? 0 : ask(leader(), coordinator::fetch_offsets{{{{topic, 0}}}});
+    const coordinator::fetch_offsets question{{{{topic, 0}}}};
+    auto number = leader() < 0 ? 0 : ask(leader(), question);
     auto* found = answer(number);
     if (found && found->code == errc::none)
       return std::get<coordinator::fetch_offsets_reply>(found->what).offsets.at(0).at.value();

@@ -14,7 +14,8 @@ namespace {
 void turn_on_balancing(plan& drawn, random_source& random) {
   auto replace_after_ms = 5'000 + static_cast<std::int64_t>(random.below(15'000));
   auto is_throttled = random.one_in(2);
-  auto moves_max = random.one_in(2) ? 1 : config::node_options{}.balance_moves_max;
+  const auto usual_moves_max = config::node_options{}.balance_moves_max;
+  auto moves_max = random.one_in(2) ? 1 : usual_moves_max;
   for (auto& node : drawn.nodes) {
     node.auto_balance = true;
     node.broker_replace_after_ms = replace_after_ms;

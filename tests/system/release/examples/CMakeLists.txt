@@ -1,5 +1,5 @@
 # A user's project that asks for the version RELEASE: its examples, in the folder EXAMPLES, built against the installed package.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(released_examples LANGUAGES CXX)
 find_package(troupe ${RELEASE} REQUIRED)
 add_compile_options(-O0)
