@@ -28,7 +28,6 @@ constexpr traits_row traits_rows[] = {
     {actor_history_topic_name,
      {.is_internal = true,
       .is_always_synced = true,
-      .is_backed_up = false,
       .is_restorable = false,
       .is_mirrored = false,
       .is_prunable = false}},
