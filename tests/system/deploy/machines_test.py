@@ -4,7 +4,6 @@ import re
 import shutil
 import textwrap
 
-import helm
 import node
 import process
 from commands import run
@@ -12,7 +11,7 @@ from mock_service import Service
 from report import Cases, Skip, check_equal, main
 
 cases = Cases("machines")
-UNIT = helm.DEPLOY.parent / "scripts/deb/troupe.service"
+UNIT = node.ROOT / "scripts/deb/troupe.service"
 # No node uses adjtimex. The C library implements the others without the system call of the same name.
 UNUSED_CALLS = {"adjtimex", "gethostname", "getpagesize", "setrlimit", "syscall"}
 
@@ -21,7 +20,7 @@ UNUSED_CALLS = {"adjtimex", "gethostname", "getpagesize", "setrlimit", "syscall"
 def the_hook_asks_its_node_although_the_pod_has_a_proxy():
     if not (busybox := shutil.which("busybox")):
         raise Skip("needs busybox")
-    for file in (helm.MANIFEST, helm.DEPLOY / "helm/troupe/templates/nodes.yaml"):
+    for file in (node.ROOT / "deploy/kubernetes/troupe.yaml", node.ROOT / "deploy/helm/troupe/templates/nodes.yaml"):
         hook = textwrap.dedent(re.search(r"preStop:.*?- \|\n(.*?\n +done\n)", file.read_text(), re.S)[1])
         with Service(lambda _: (200, {}, "")) as admin, Service(lambda _: (403, {}, "")) as proxy:
             script = hook.replace("http://127.0.0.1:9644", admin.url).replace("wget", f"{busybox} wget")
