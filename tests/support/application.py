@@ -24,11 +24,11 @@ class Application(cluster.Cluster):
         """The lines of its output."""
         return self.run(*arguments, lines=lines).out.splitlines()
 
-    def apply(self, text):
+    def apply(self, text, *flags):
         """The topics and actors of a topology."""
         path = self.folder / "application.toml"
         path.write_text(text[text.index("[[topic]]") :], encoding="utf-8")
-        self.command("apply", path)
+        self.command("apply", path, *flags)
 
     def produce(self, topic, pairs):
         super().produce(topic, [f"{key}:{value}" for key, value in pairs], "-k", ":")

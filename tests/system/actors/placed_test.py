@@ -184,7 +184,7 @@ def crashing_tasks():
         app.apply(text)
         crash("x")
         await_failure("x", "the task crashed the process")
-        app.apply(text.replace('dead_letter_topic = "dead"', ""))
+        app.apply(text.replace('dead_letter_topic = "dead"', ""), "--yes")  # shortens that topic's retention
         crash("y")
         failed = app.await_actor("counter", "a failed instance", lambda status: "failed" in status["state"])
         (call,) = app.run("actor", "calls", "counter", "--json").rows

@@ -92,7 +92,7 @@ def merged_inputs_and_queues():
         )
         app.command("actor", "pause", "a")
         app.produce("in", [("x", value) for value in [""] * 20 + ["busy"] + [""] * 5])
-        app.apply(topology("caller").replace('"a"', '"q"') + 'mode = "queue"\n')
+        app.apply(topology("caller").replace('"a"', '"q"') + 'mode = "queue"\n', "--yes")  # shortens dead's retention
         process.wait_until(lambda: app.records("out")[8:] == [(str(n), "1") for n in range(30)], 30, "the queue", 0.2)
 
 

@@ -11,7 +11,7 @@ endforeach()
 add_dependencies(faults-writer compare-load compare-group-load compare-lean-load) # for memory.py
 add_executable(faults-native-gap native_gap.cpp)
 target_link_libraries(faults-native-gap PRIVATE troupe_flags troupe_rooms)
-troupe_precompile(faults-native-gap optimized)
+troupe_precompile(faults-native-gap unoptimized)
 add_library(faults-shim MODULE shim.cpp)
 target_link_libraries(faults-shim PRIVATE troupe_flags ${CMAKE_DL_LIBS})
 set_target_properties(faults-shim PROPERTIES PREFIX "")

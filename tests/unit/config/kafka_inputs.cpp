@@ -280,7 +280,8 @@ CAF_TEST(unrelated variables are left alone) {
                            "KAFKA_SERVICE_PORT_CLIENTS", "KAFKA_HEAP_OPTS"})
     request.environment[name] = "tcp://10.0.0.1:9092";
   CAF_REQUIRE_EQUAL(load("", ""), "");
-  CAF_CHECK(file.nodes[0] == node_options{} && file.warnings.empty() && file.ignored.empty());
+  CAF_CHECK(file.nodes[0] == node_options{});
+  CAF_CHECK(file.warnings.empty() && file.ignored.empty());
   request.environment = {{"TROUPE_NUM_PARTITION", "3"}, {"TROUPE_RACK", "a"}};
   CAF_CHECK_EQUAL(load("rack = \"zone-${TROUPE_RACK}\"", "node.toml"), "");
   CAF_CHECK_EQUAL(shown("rack"), "zone-a");

@@ -87,7 +87,7 @@ CAF_TEST(partitions are never taken away and every mistake has its code) {
   CAF_CHECK(extend("a", 20'001).code == errc::invalid_partitions);
   CAF_CHECK(extend("a", 4, {{nodes({1})}}).code == errc::invalid_replica_assignment);
   CAF_CHECK(extend("a", 3, {{nodes({2})}}).code == errc::invalid_replica_assignment);
-  CAF_CHECK(extend("a", 3, {{}}).code == errc::invalid_replica_assignment);
+  CAF_CHECK(extend("a", 3, std::vector<std::vector<node_id>>{}).code == errc::invalid_replica_assignment);
   CAF_CHECK(extend("a", 3, {{nodes({1, 1})}}).code == errc::invalid_replica_assignment);
   CAF_CHECK(extend("a", 3, {}, true).code == errc::none);
   CAF_CHECK_EQUAL(image().find_topic("a")->partitions.size(), 2u);
