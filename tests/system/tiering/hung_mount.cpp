@@ -11,3 +11,6 @@ extern "C" int stat(const char* path, struct stat* status) noexcept {
     usleep(50'000);
   return fstatat(AT_FDCWD, path, status, 0);
 }
+
+// A libstdc++ that was built for a C library before 2.33 calls this instead.
+extern "C" int __xstat(int /*version*/, const char* path, struct stat* status) noexcept { return stat(path, status); }
