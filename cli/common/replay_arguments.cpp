@@ -5,6 +5,11 @@
 
 namespace troupe::command {
 
+std::string condition_problem(const std::string& text) {
+  const auto condition = schema_client::field_condition::parse(text);
+  return condition ? "" : condition.error().detail;
+}
+
 void replay_arguments::add_to(CLI::App& replay) {
   replay.add_flag("--dry-run", options.only_checks, "Count the letters without sending them");
   replay
@@ -14,10 +19,7 @@ void replay_arguments::add_to(CLI::App& replay) {
   replay
       .add_option("--where", options.conditions,
                   "Only JSON letters with such a field, as in 'total>100'; may be repeated")
-      ->check([](const std::string& text) {
-        const auto condition = schema_client::field_condition::parse(text);
-        return condition ? "" : condition.error().detail;
-      })
+      ->check(condition_problem)
       ->type_name("CONDITION")
       ->allow_extra_args(false);
   replay.add_option("--count", options.count, "Send at most this many letters")->check(non_negative())->type_name("N");

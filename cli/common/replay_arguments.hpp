@@ -6,6 +6,9 @@
 
 namespace troupe::command {
 
+/// Why this is no value for `--where`, or empty.
+std::string condition_problem(const std::string& text);
+
 struct replay_arguments {
   connection_arguments connection;
   bool is_json = false;

@@ -4,6 +4,7 @@
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
+#include "cli/common/replay_arguments.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
@@ -86,7 +87,8 @@ void selection_arguments::add_to(CLI::App& reset, const std::vector<CLI::Option*
       add_list("--key", keys, "KEY",
                "Only this key: forget its state and timers, and handle its inputs again; may be repeated"),
       add_list("--where", conditions, "CONDITION",
-               "Only JSON inputs with such a field, as in 'total>100'; may be repeated"),
+               "Only JSON inputs with such a field, as in 'total>100'; may be repeated")
+          ->check(condition_problem),
       reset.add_option("--from", from, "Only inputs from this position on; written like --to")->type_name("WHERE"),
       reset.add_option("--until", until, "Only inputs before this position")->type_name("WHERE"),
       reset.add_flag(
