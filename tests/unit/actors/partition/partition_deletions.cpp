@@ -398,7 +398,8 @@ CAF_TEST(an empty cleanup policy deletes only on request) {
   CAF_CHECK_EQUAL(box.flushes.at(0).request.checkpoint.log_start.value(), 1);
 }
 
-CAF_TEST(a cut of a link spares what the object store has) {
+CAF_TEST(a cut of a link spares what the backup of a compacted topic has) {
+  options.cleanup_compact = true;
   start();
   for (int i = 0; i < 3; ++i)
     write({});
@@ -411,6 +412,19 @@ CAF_TEST(a cut of a link spares what the object store has) {
   CAF_CHECK_EQUAL(find(list_offset::latest).found.value(), 3);
   next.state.tier = {};
   ++next.state.leader_epoch;
+  caf::anon_send(one, next);
+  run();
+  CAF_CHECK_EQUAL(box.appends.back().next_offset.value(), 1);
+}
+
+CAF_TEST(any other backup does not keep a link from cutting the log) {
+  start();
+  for (int i = 0; i < 3; ++i)
+    write({});
+  auto next = role(4);
+  next.state.mirror = metadata::shared_state{metadata::mirror_progress{.cuts = {{offset{1}, leader_epoch{4}}}}};
+  next.state.tier = metadata::shared_state{
+      metadata::tier_state{.kind = metadata::tier_kind::backup, .end = offset{3}, .last_epoch = leader_epoch{3}}};
   caf::anon_send(one, next);
   run();
   CAF_CHECK_EQUAL(box.appends.back().next_offset.value(), 1);

@@ -138,8 +138,10 @@ CAF_TEST(a start from a copy gives away no producer id of the lost time) {
       controller_config options;
       options.started_at = copied_at + lost_ms;
       controller_fixture copy{options};
-      copy.commit({producer_ids_record{next}});
       copy.add_broker(1);
+      copy.commit({producer_ids_record{next}});
+      copy.now_ms += 3'600'000; // its session has ended
+      copy.add_broker(1, std::nullopt, false, 2);
       return copy.run<allocate_producer_ids_reply>(allocate_producer_ids{}).first;
     };
     CAF_CHECK(first_id_after(10'000) == next + 100'000);
