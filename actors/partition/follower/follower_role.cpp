@@ -217,7 +217,7 @@ void follower_role::send_fetch() {
 }
 
 void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
-  auto now = context_.wall();
+  auto now = context_.latest_wall(); // as the leader does
   replica_.copied_from(context_.role.state.leader);
   for (auto& batch : batches) {
     if (batch.facts.epoch < core_.epoch()) // an earlier leader may have committed it long ago

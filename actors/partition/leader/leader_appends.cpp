@@ -182,7 +182,7 @@ leader_appends::outcome leader_appends::append_valid(append_request& request, ap
   else
     waits = park(request, std::move(reply));
   core_.appended(facts.end(), acks, waits);
-  auto now = context_.wall();
+  auto now = context_.latest_wall(); // by an earlier time, the producer would expire once the clock is corrected
   context_.counters->appended_batches.add_alone();
   context_.counters->appended_records.add_alone(static_cast<std::uint64_t>(facts.end() - facts.base));
   context_.counters->appended_bytes.add_alone(request.batch.size());

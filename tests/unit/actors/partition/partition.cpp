@@ -147,6 +147,19 @@ CAF_TEST(a follower does not expire producers by its own clock) {
   CAF_CHECK_EQUAL(box.producers[0].producers.size(), 1u);
 }
 
+CAF_TEST(a producer does not expire because a slow clock is corrected) {
+  start();
+  clock.peer_ahead_ms = 2 * environment.log.producer_expiration_ms;
+  write({.producer = 9, .sequence = 0});
+  clock.now = clock.now + std::exchange(clock.peer_ahead_ms, 0);
+  caf::anon_send(one, housekeep{true});
+  run();
+  caf::anon_send(caf::actor_cast<partition_admin_actor>(one), active_producers_request{{}, client});
+  run();
+  CAF_REQUIRE_EQUAL(box.producers.size(), 1u);
+  CAF_CHECK_EQUAL(box.producers[0].producers.size(), 1u);
+}
+
 CAF_TEST(who leads no more keeps little of what is flushed in memory) {
   environment.cache = std::make_shared<cache_budget>(1 << 30);
   start();

@@ -18,7 +18,9 @@ using record::compression;
 struct set_clock final : clock_port {
   timestamp_ms wall() const override { return now; }
   std::int64_t monotonic_ns() const override { return now.value() * ns_per_ms; }
+  timestamp_ms latest_wall() const override { return now + peer_ahead_ms; }
   timestamp_ms now{1'000'000};
+  std::int64_t peer_ahead_ms = 0;
 };
 
 /// What the partition's neighbours were sent; they answer nothing by themselves.
