@@ -64,9 +64,8 @@ def a_stuck_script_shows_its_line_and_is_skipped(bench):
         page.resize(height=1200)
         page.screenshot("stuck-script")
         page.act("Skip")
-        page.until(
-            f"{STATE}.textContent === 'running' && document.querySelector('.tiles').textContent.includes('Lag0')"
-        )
+        page.until("document.querySelector('.tiles').textContent.includes('Lag0')")
+        page.shows("actor gate has dead letters that wait for a replay")  # the skipped record is kept
         page.call("Page.navigate", url="about:blank")
 
 
