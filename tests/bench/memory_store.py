@@ -12,6 +12,7 @@ import re
 import resource
 import socket
 import sys
+import tempfile
 import time
 import urllib.parse
 from typing import ClassVar
@@ -51,7 +52,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.rfile.read(size_bytes)
             self.respond_with(400, "<Error><Code>BadDigest</Code></Error>")
             return
-        content = os.fdopen(os.memfd_create("object"), "wb", buffering=0)
+        content = tempfile.TemporaryFile(dir="/dev/shm", buffering=0)
         left = size_bytes - content.write(self.rfile.read1(min(size_bytes, 1 << 16)))
         flags, chunk = (
             socket.MSG_TRUNC if self.discards and key.endswith(".data") else 0,

@@ -1,5 +1,6 @@
 """The wheel as a user's tests see it. dist.sh runs this with pytest-xdist, in a new venv outside the checkout."""
 
+import ctypes
 import json
 import os
 import pathlib
@@ -125,7 +126,7 @@ def test_a_node_outlives_its_thread_and_ignores_the_users_variables(monkeypatch)
 def test_nodes_end_with_a_killed_process_that_has_forked():
     script = "import os, troupe; c = troupe.Cluster(); c.start(); os.fork() and print(c.nodes[0].pid); os.read(0, 1)"
     with subprocess.Popen([sys.executable, "-uc", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as owner:
-        node = os.pidfd_open(int(owner.stdout.readline()))
+        node = ctypes.CDLL(None).pidfd_open(int(owner.stdout.readline()), 0)  # portable builds of Python lack it
         assert not select.select([node], [], [], 0)[0]
         owner.send_signal(signal.SIGKILL)
         assert select.select([node], [], [], 60)[0]
