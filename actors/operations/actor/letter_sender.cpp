@@ -287,6 +287,9 @@ result<replay_report> send_letters(admin_client& admin, const letter_source& sou
                                                 ? ""
                                                 : "; letters sent before that: " + std::to_string(run.sent)));
   }
+  // This waits for the last transaction's markers. Until then, a listing would still show the letters that were sent.
+  if (run.sent > 0 && !options.only_checks)
+    std::ignore = application_support::abort_earlier_write(admin, source.transactional_id);
   return std::move(run.report);
 }
 
