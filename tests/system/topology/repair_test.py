@@ -350,7 +350,7 @@ def a_selection_that_cannot_be_right_is_refused(broker):
     reset = ["actor", "reset", "strict", "--yes"]
     check_contains(broker.refused(*reset, "--where", "n=2"), "count twice", "--whole-keys")
     check_contains(broker.refused(*reset, "--key", "nobody"), "no such input")
-    check_contains(broker.refused(*reset, "--where", "n=", "--where", ""), "strict")
+    check_contains(broker.refused(*reset, "--where", "n=", "--where", "", code=2), "is not a condition")
     check_contains(broker.refused(*reset, "--allow-gaps", code=2), "select the inputs")
     check_contains(broker.refused(*reset, "--key", "ada", "--to", "end", code=2), "excludes")
     check_equal(seen(broker, "strict"), repaired(), "the state")
