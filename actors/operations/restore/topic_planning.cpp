@@ -22,6 +22,15 @@ tier_kind stored_kind(const stored_topic& topic) {
   return kind;
 }
 
+/// A backup that was never compacted has the objects that tiering would have, so it becomes tiered as it is.
+metadata::tier_state state_as(tier_kind kind, const stored_partition& partition) {
+  auto state = partition.state;
+  if (kind == tier_kind::tiered && state.kind == tier_kind::backup && partition.manifest
+      && partition.manifest->compacted_end == offset{0})
+    state.kind = kind;
+  return state.kind == kind ? state : metadata::tier_state{kind, 1};
+}
+
 /// Empty if it came from a node's file, which releases before 0.10.0 did not record in their snapshots.
 std::string cleanup_policy_of(const metadata::metadata_image& image, const metadata::topic& topic) {
   if (const auto own = topic.configs.find("cleanup.policy"); own != topic.configs.end())
@@ -79,7 +88,7 @@ topic_plan plan_one_topic(const restore_source& source, const stored_topic& stor
     partition.needs_repair = one.needs_repair;
     partition.other_histories = one.other_histories;
     if (plan.kind != tier_kind::none)
-      partition.state = one.state.kind == plan.kind ? one.state : metadata::tier_state{plan.kind, 1};
+      partition.state = state_as(plan.kind, one);
     if (!partition.state.has_records())
       partition.state.manifest.clear();
     auto damaged = source.damaged.find({topic.name, i});

@@ -11,6 +11,14 @@ using namespace troupe::restore_test;
 
 CAF_TEST_FIXTURE_SCOPE(restore_plan_tests, stored_source)
 
+CAF_TEST(a partition that was not tiered yet keeps the records of its backup) {
+  stored("orders", 1).state.kind = tier_kind::backup;
+  const auto made = plan();
+  const auto state = topic_in(made, "orders").partitions.at(1).state;
+  CAF_CHECK(state.kind == tier_kind::tiered);
+  CAF_CHECK_EQUAL(state.end.value(), 100);
+}
+
 CAF_TEST(topics keep their configs except for throttles and ownership) {
   for (const auto* key : {"retention.ms", "leader.replication.throttled.replicas", "remote.log.delete.restored"})
     change(metadata::topic_config_record{id_of("orders"), key, "7"});
