@@ -66,6 +66,7 @@ def a_stuck_script_shows_its_line_and_is_skipped(bench):
         page.act("Skip")
         page.until("document.querySelector('.tiles').textContent.includes('Lag0')")
         page.shows("actor gate has dead letters that wait for a replay")  # the skipped record is kept
+        page.until("[...document.querySelectorAll('main td')].some(cell => cell.textContent === 'running')")
         page.call("Page.navigate", url="about:blank")
 
 
