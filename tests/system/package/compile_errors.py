@@ -37,7 +37,7 @@ CAF_ERRORS = [
     *2 * ["needs `caf::behavior f(caf::event_based_actor*, ARGUMENTS...)`"],
     "For a CAF actor, write `add(name, troupe::actor_handler(f))`",
 ]
-LINES_PER_ERROR_MAX = 14  # without the source that GCC quotes below each of them
+LINES_PER_ERROR_MAX = 20
 CMAKE_OPTIONS = sys.argv[1:]
 cases = report.Cases("compile errors")
 
@@ -54,8 +54,7 @@ def check_errors(source, expected):
     for text in expected:
         check_equal(sum(text in line for line in errors), expected.count(text), f"errors with '{text}' in {output}")
     check_equal(output.count(": warning: "), 0, f"the number of warnings in {output}")
-    lines = [line for line in output.splitlines() if not re.match(r" +\d* +\|", line)]
-    check(len(lines) <= LINES_PER_ERROR_MAX * len(expected), f"the errors are too long: {output}")
+    check(output.count("\n") <= LINES_PER_ERROR_MAX * len(expected), f"the errors are too long: {output}")
     return output
 
 

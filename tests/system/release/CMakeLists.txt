@@ -9,7 +9,7 @@ troupe_system_test(release/surface surface_test.py)
 troupe_system_test(release/package package_test.py
   ${PROJECT_BINARY_DIR}/tests/system/package/prefix ${CMAKE_CURRENT_BINARY_DIR}/work ${CMAKE_COMMAND} -G ${CMAKE_GENERATOR}
   -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} "-DCMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}")
-set_tests_properties(release/data release/migration release/surface PROPERTIES TIMEOUT 2400 COST 200)
+set_tests_properties(release/data release/migration release/surface PROPERTIES TIMEOUT 1500 COST 200)
 set_tests_properties(release/every_migration PROPERTIES TIMEOUT 3000 COST 300)
 set_tests_properties(release/package PROPERTIES FIXTURES_REQUIRED installed LABELS house TIMEOUT 2400 COST 300)
 # This example and event_sourcing have all of troupe's commands, and the types of the actors whose state is in the fixtures.
