@@ -68,8 +68,8 @@ void add_link_status(link_commands& commands) {
       "  troupe link status old\n  troupe link status old --wait --group billing\n");
   auto* arguments = status.arguments.get();
   status->get_option("--wait")
-      ->description("Wait until the mirrors have caught up or, with --group, until those groups can move; without a "
-                    "duration, for up to 1h or --give-up")
+      ->description("Wait until the mirrors and offsets have caught up or, with --group, until those groups can move; "
+                    "without a duration, for up to 1h or --give-up")
       ->each([arguments](const std::string& text) {
         auto limit_ms = config::parse_duration_ms(text).value_or(0);
         arguments->waits = limit_ms > 0;

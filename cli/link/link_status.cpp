@@ -128,6 +128,13 @@ result<void> await_link_status(link_watch& watch, const link_arguments& argument
   auto waited = watch.status().link.is_paused ? result<void>{} : watch.await_round();
   if (waited && !is_decided(watch.status()))
     waited = watch.await(is_decided);
+  // An earlier round may have copied the groups' offsets only as far as the mirrors had come.
+  const auto& caught_up = watch.status();
+  const auto awaits_offsets = arguments.waits && arguments.groups.empty() && !caught_up.link.settings.groups.empty();
+  if (waited && outcome && awaits_offsets && !caught_up.has_failed()) {
+    watch.waits_for("waiting for the offsets of the groups");
+    waited = watch.await_round();
+  }
   return waited ? outcome : waited;
 }
 

@@ -2,6 +2,7 @@
 
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <algorithm>
 
@@ -12,6 +13,13 @@ namespace {
 const metadata::topic* mirror_named(const topic_context& context, const std::string& name) {
   const auto* topic = context.image.find_topic(name);
   return topic && topic->is_mirror() && topic->mirror->link == context.link.name ? topic : nullptr;
+}
+
+/// The offsets of an actor with state say which inputs that state has counted.
+bool belongs_to_state(const surveyed_group& group) {
+  return std::ranges::any_of(group.offsets, [](const auto& one) {
+    return worker::parse_input_mark(one.second.metadata).changelog.has_value();
+  });
 }
 
 class group_planner {
@@ -29,6 +37,8 @@ public:
         follow(*topic, partition, wanted, local, plan);
         topics.insert(partition.topic);
       }
+    if (belongs_to_state(source) && !can_copy_whole(source, local))
+      hold_back(topics, plan);
     note_unreadable(source, "at the source", plan);
     if (!local.is_share_group || !topics.empty())
       note_unreadable(local, "in this cluster", plan);
@@ -59,6 +69,31 @@ private:
     auto is_followed =
         topic && listed != context_.survey.topics.end() && listed->second.topic_id == topic->mirror->source_topic;
     return is_followed ? topic : nullptr;
+  }
+
+  /// Whether each of the group's offsets can have its value here. A closed mirror gets no further records.
+  bool can_copy_whole(const surveyed_group& source, const surveyed_group& local) const {
+    const auto is_followed = [this](const auto& one) { return followed_topic(one.first.topic) != nullptr; };
+    const auto can_copy = [&](const auto& one) {
+      const auto& [partition, wanted] = one;
+      const auto* topic = followed_topic(partition.topic);
+      if (topic == nullptr || closed_.contains(topic->name))
+        return true;
+      if (is_copying(context_.link, *topic))
+        return limit_of(*topic, partition) >= wanted.at;
+      return local.offsets.contains(partition) && local.offsets.at(partition).at == wanted.at;
+    };
+    return std::ranges::none_of(source.unreadable, is_followed) && std::ranges::all_of(source.offsets, can_copy);
+  }
+
+  /// Leaves the group's offsets as they are. A topic that was promoted now would never get the source's.
+  void hold_back(std::set<std::string> topics, group_plan& plan) const {
+    plan.writes.clear();
+    plan.lag_after = plan.report.lag;
+    plan.is_synced_after = plan.report.is_synced;
+    std::erase_if(topics, [this](const std::string& name) { return !closed_.contains(name); });
+    if (!topics.empty())
+      plan.fail({errc::busy, "it is an actor with state, and the mirrors of its other inputs are behind"}, topics);
   }
 
   void note_unreadable(const surveyed_group& group, const std::string& where, group_plan& plan) const {

@@ -42,6 +42,7 @@ ROOMS = {
         "runtime/replication:token_bucket",
         "runtime/security",
         "runtime/wire",
+        "runtime/worker:commit/input_mark",
     ],
     "actors/mirror": [
         "actors/interface",

@@ -51,13 +51,15 @@ bool has_forwarding_offset(const client::offset_map& commits, const role_topic& 
          });
 }
 
-void adopt_promoted_changelog(const placed_settings& actor, const topic_id& changelog, partition_id partition,
+bool adopt_promoted_changelog(const placed_settings& actor, const topic_id& changelog, partition_id partition,
                               client::offset_map& commits) {
   const auto catalog = actor.actors ? actor.actors->topics() : nullptr;
   const auto* topic = catalog ? catalog->image->find_topic(changelog) : nullptr;
   const auto* copy = topic != nullptr ? topic->find_partition(partition) : nullptr;
-  if (copy != nullptr && copy->mirror->promoted_at != no_offset)
-    adopt_copied_changelog(commits, topic->mirror->source_topic, {changelog, copy->mirror->promoted_at});
+  if (copy == nullptr || copy->mirror->promoted_at == no_offset)
+    return false;
+  adopt_copied_changelog(commits, topic->mirror->source_topic, {changelog, copy->mirror->promoted_at});
+  return true;
 }
 
 } // namespace troupe::worker

@@ -182,7 +182,7 @@ private:
 
   void on_commit_fetched(client::offset_map found) {
     const auto has_commit = !found.empty();
-    adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found);
+    has_copied_changelog_ = adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found);
     offsets_.load(std::move(found), settings_.partitions, actor_.definition.incarnation);
     auto commit = offsets_.positions();
     for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
@@ -252,8 +252,9 @@ private:
 
   void fail_without_state() {
     show_state_lost(true);
+    const auto* cause = has_copied_changelog_ ? "was not copied up to the same commit as the offsets" : "was deleted";
     fail_for_good(
-        {errc::not_found, "the state is lost: topic '" + changelog_.topic + "' was deleted; " + reset_hint()});
+        {errc::not_found, "the state is lost: topic '" + changelog_.topic + "' " + cause + "; " + reset_hint()});
   }
 
   void fail_for_good(const error& why) {
@@ -301,7 +302,8 @@ private:
     using enum restore_progress::mismatch;
     const auto mismatch =
         actor_.definition.inputs.empty() ? none : restore_->compare(has_handler_state(state().stores));
-    if (mismatch == no_offsets && !actor_.node) // only the offsets of a job expire
+    // The offsets of a job expire, and a link can copy a changelog without them.
+    if (mismatch == no_offsets && (!actor_.node || has_copied_changelog_))
       return check_input_is_new(self_, settings_, restore_->last_change().value_or(wall_instant{actor_.wall_ms()}),
                                 [this](const auto& checked) {
                                   if (checked)
@@ -644,6 +646,7 @@ private:
   client::consumer_actor input_reader_;
   instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
   offset changelog_end_{0};
+  bool has_copied_changelog_ = false; ///< by a cluster link
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
   bool is_frozen_ = false;

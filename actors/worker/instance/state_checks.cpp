@@ -39,8 +39,8 @@ void check_input_is_new(caf::event_based_actor* self, const instance_settings& i
   };
   const result<void> refusal =
       fail(errc::not_found,
-           "its offsets have expired or were deleted, so its state would get the same input twice; choose where it "
-           "continues with `troupe group reset-offsets "
+           "its offsets have expired, were deleted or were not copied, so its state would get the same input twice; "
+           "choose where it continues with `troupe group reset-offsets "
                + actor.name + " -t " + strings::join(actor.inputs, " -t ") + " --to WHERE`, or delete topic '"
                + metadata::changelog_topic(actor.name) + "' to start again with empty stores");
   list_commits(self, *instance.actor->cluster, actor.name, true, [=, &instance](result<client::offset_map> commits) {

@@ -184,6 +184,24 @@ CAF_TEST(offsets are clamped and follow a reset) {
   CAF_CHECK(group().writes.empty());
 }
 
+CAF_TEST(the commit of an actor with state is copied whole or not at all) {
+  const named_partition u0{"u", partition_id{0}};
+  for (const auto* name : {"t", "u"}) {
+    mirror(name);
+    list(name);
+  }
+  const auto mark = source_id(7).to_string() + "@3";
+  survey.source_groups["g"].offsets = {{t0, {offset{5}, mark}}, {u0, {offset{8}, mark}}};
+  survey.local_ends[t0] = offset{5};
+  CAF_CHECK(group().writes.empty());
+  survey.local_ends[u0] = offset{7};
+  CAF_CHECK(group().writes.empty() && group().lag_after == 13 && !group().is_synced_after);
+  CAF_CHECK(group({"t"}).delays_promotion("t"));
+  survey.local_ends[u0] = offset{8};
+  CAF_CHECK(group().writes == survey.source_groups["g"].offsets);
+  CAF_CHECK(!group({"t"}).delays_promotion("t"));
+}
+
 CAF_TEST(offsets of a recreated topic or a moved group are left alone) {
   mirror("t");
   list("t");
