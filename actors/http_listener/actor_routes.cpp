@@ -49,11 +49,11 @@ http::http_response ask_response(result<std::string> reply, bool is_actor_expect
 // The brokers check again, but the caller's producer would wait for an input that it may not describe, and write the
 // ask once the user gets the permission.
 std::optional<metadata::acl_operation> missing_on_input(const route_context& context, const route_call& call) {
-  const auto configs = context.image->actors().find(call.name());
-  if (context.node.security->acls() == nullptr || configs == context.image->actors().end())
+  const auto* configs = context.image->actors().find(call.name());
+  if (context.node.security->acls() == nullptr || configs == nullptr)
     return std::nullopt;
-  const auto listed = configs->second.find("inputs"); // parsing the whole definition would copy its script
-  const auto inputs = metadata::split_list(listed == configs->second.end() ? std::string_view{} : listed->second);
+  const auto listed = configs->find("inputs"); // parsing the whole definition would copy its script
+  const auto inputs = metadata::split_list(listed == configs->end() ? std::string_view{} : listed->second);
   if (inputs.empty())
     return std::nullopt;
   return missing_permission(context, call.client.user, metadata::acl_operation::write, inputs.front(), "POST /actors");

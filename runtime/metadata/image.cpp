@@ -101,9 +101,8 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
-      || a.move_settings_ != b.move_settings_ || a.retired_topics_.size() != b.retired_topics_.size()
-      || a.store_writer_ != b.store_writer_ || a.store_ownership_ != b.store_ownership_
-      || a.borrowings() != b.borrowings())
+      || a.move_settings_ != b.move_settings_ || a.store_writer_ != b.store_writer_
+      || a.store_ownership_ != b.store_ownership_ || a.borrowings() != b.borrowings())
     return false;
   auto same =
       a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot()
@@ -115,26 +114,12 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
     auto* by_name = b.find_topic(t.name);
     same = same && by_id && by_name && *by_id == t && by_id == by_name;
   });
-  for (auto table : {&metadata_image::group_configs_, &metadata_image::client_metrics_}) {
-    same = same && (a.*table).size() == (b.*table).size();
-    (a.*table).for_each([&](const std::string& name, const config_overrides& configs) {
-      const auto* other = (b.*table).find(name);
-      same = same && other && *other == configs;
-    });
-  }
+  same = same && a.group_configs_ == b.group_configs_ && a.client_metrics_ == b.client_metrics_;
+  same = same && a.restore_holds_ == b.restore_holds_ && a.retired_topics_ == b.retired_topics_;
   same = same && a.declarations().size() == b.declarations().size();
   a.declarations().for_each([&](const std::string& entry, const owner_set& owners) {
     const auto* other = b.declarations().find(entry);
     same = same && other && *other == owners;
-  });
-  same = same && a.restore_holds_.size() == b.restore_holds_.size();
-  a.restore_holds_.for_each([&](const std::string& entry, const restore_hold& hold) {
-    const auto* other = b.restore_holds_.find(entry);
-    same = same && other && *other == hold;
-  });
-  a.retired_topics_.for_each([&](const topic_id& id, bool deletes_restored) {
-    const auto* other = b.retired_topics_.find(id);
-    same = same && other && *other == deletes_restored;
   });
   a.for_each_broker([&](const broker& one) {
     auto* other = b.find_broker(one.node);

@@ -119,7 +119,7 @@ struct broker_overrides {
 };
 
 /// The configs of each actor, by name. See parse_actor().
-using actor_table = std::map<std::string, config_overrides, std::less<>>;
+using actor_table = persistent_map<std::string, config_overrides>;
 
 using link_table = std::map<std::string, std::shared_ptr<const cluster_link>, std::less<>>;
 
@@ -164,7 +164,7 @@ public:
   /// What is set for that broker, or for every_broker; nothing as a rule.
   const config_overrides& broker_configs(node_id id) const;
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
-  const actor_table& actors() const { return *actors_; }
+  const actor_table& actors() const { return actors_; }
   const metadata::move_settings& move_settings() const { return move_settings_; }
   /// Deleted topics that may still have objects in the object store, with their remote.log.delete.restored.
   const persistent_map<topic_id, bool>& retired_topics() const { return retired_topics_; }
@@ -222,7 +222,7 @@ private:
   broker_epoch last_broker_epoch_{0};
   std::map<std::string, std::int16_t> features_;
   std::map<node_id, config_overrides> broker_configs_; // none of them empty
-  std::shared_ptr<const actor_table> actors_ = std::make_shared<actor_table>();
+  actor_table actors_;
   persistent_map<node_id, broker_ptr> brokers_;
   persistent_map<topic_id, topic_ptr> topics_;
   persistent_map<std::string, topic_ptr> by_name_;

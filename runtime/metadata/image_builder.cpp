@@ -361,11 +361,10 @@ public:
   }
 
   result<void> on(const actor_record& r) {
-    if (!actors_)
-      image_->actors_ = actors_ = std::make_shared<actor_table>(image_->actors());
+    actor_table::editor actors{image_->actors_};
     if (!r.configs.empty())
-      (*actors_)[r.name] = config_overrides(r.configs.begin(), r.configs.end());
-    else if (actors_->erase(r.name) > 0)
+      actors.set(r.name, config_overrides(r.configs.begin(), r.configs.end()));
+    else if (actors.erase(r.name))
       note_deleted("actor", r.name);
     if (r.configs.empty())
       forget_owners(declared_entry("actor", r.name));
@@ -543,7 +542,6 @@ private:
   persistent_map<std::string, topic_ptr>::editor by_name_;
   persistent_map<std::string, topic_id>::editor lookalikes_;
   std::map<std::string, std::shared_ptr<std::vector<std::string>>> deleted_drafts_;
-  std::shared_ptr<actor_table> actors_;
   std::shared_ptr<borrowing_table> borrowings_;
   metadata_delta delta_;
   std::map<topic_id, std::shared_ptr<topic>> drafts_;

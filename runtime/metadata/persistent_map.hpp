@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace troupe::metadata {
 
@@ -17,9 +18,13 @@ class persistent_map {
   struct node;
   using link = std::shared_ptr<node>; // written to only while its stamp is that of the map's present editor
 
-  struct node {
+  struct entry {
     Key key;
     Value value;
+    friend bool operator==(const entry&, const entry&) = default;
+  };
+
+  struct node : entry {
     link left;
     link right;
     int height;
@@ -41,6 +46,48 @@ public:
     }
     return nullptr;
   }
+
+  template <class K>
+  bool contains(const K& key) const {
+    return find(key) != nullptr;
+  }
+
+  /// Goes through the entries in the order of their keys. Valid until the map changes.
+  class iterator {
+  public:
+    using value_type = entry;
+    using difference_type = std::ptrdiff_t;
+
+    iterator() = default;
+    explicit iterator(const node* root) { descend(root); }
+
+    const entry& operator*() const { return *unvisited_.back(); }
+    iterator& operator++() {
+      const node* visited = unvisited_.back();
+      unvisited_.pop_back();
+      descend(visited->right.get());
+      return *this;
+    }
+    iterator operator++(int) {
+      auto before = *this;
+      ++*this;
+      return before;
+    }
+    friend bool operator==(const iterator&, const iterator&) = default;
+
+  private:
+    void descend(const node* at) {
+      for (; at != nullptr; at = at->left.get())
+        unvisited_.push_back(at);
+    }
+
+    std::vector<const node*> unvisited_; ///< the current node is the last, and the others are its later ancestors
+  };
+
+  iterator begin() const { return iterator{root_.get()}; }
+  iterator end() const { return {}; }
+
+  friend bool operator==(const persistent_map& a, const persistent_map& b) { return std::ranges::equal(a, b); }
 
   /// The entry with the greatest key up to `key`; null pointers if there is none.
   template <class K>
@@ -103,7 +150,7 @@ public:
     link set_in(link at, const Key& key, Value& value, bool& added) {
       if (!at) {
         added = true;
-        return std::make_shared<node>(node{key, std::move(value), nullptr, nullptr, 1, stamp_});
+        return std::make_shared<node>(node{{key, std::move(value)}, nullptr, nullptr, 1, stamp_});
       }
       at = own(std::move(at));
       auto order = key <=> at->key;

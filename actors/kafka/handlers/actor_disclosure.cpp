@@ -14,10 +14,10 @@ namespace {
 bool may_define_actors(const permissions& client) { return client.has(acl_operation::alter, acl_resource::cluster); }
 
 bool may_read_records_of(const permissions& client, const std::string& name) {
-  const auto configs = client.image().actors().find(name);
-  if (configs == client.image().actors().end())
+  const auto* configs = client.image().actors().find(name);
+  if (configs == nullptr)
     return false;
-  const auto actor = metadata::parse_actor(name, configs->second);
+  const auto actor = metadata::parse_actor(name, *configs);
   if (!actor)
     return false;
   auto topics = actor->inputs.empty() ? actor->outputs : actor->inputs;

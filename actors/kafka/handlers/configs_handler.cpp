@@ -181,15 +181,14 @@ void describe_actor(const operation_context& context, const std::optional<std::v
                     Result& into) {
   if (into.resource_name.empty() && context.environment.workers)
     return describe_workers(context, into);
-  auto& actors = context.view.image->actors();
-  auto actor = actors.find(into.resource_name);
-  if (actor == actors.end())
+  const auto* actor = context.view.image->actors().find(into.resource_name);
+  if (actor == nullptr)
     return;
   const auto names_keys = keys && !keys->empty();
   auto is_listed = [](const auto& key) {
     return key != metadata::actor_incarnation_key && !metadata::is_version_stamp(key);
   };
-  for (auto& [key, value] : actor->second)
+  for (auto& [key, value] : *actor)
     if (is_wanted(keys, key) && (names_keys || is_listed(key))) {
       auto& config = into.configs.emplace_back();
       config.name = key;

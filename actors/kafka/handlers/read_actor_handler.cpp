@@ -110,9 +110,9 @@ operation_ptr start_actor_read(const operation_context& context, wire::read_acto
   using wire::error_code;
   auto refuse = [](error_code code, std::string why) { return answer(worker::refuse_read(code, std::move(why))); };
   const auto& image = *context.view.image;
-  auto configs = image.actors().find(request.actor);
-  const auto exists = configs != image.actors().end();
-  auto actor = exists ? metadata::parse_actor(request.actor, configs->second) : fail(errc::not_found, "");
+  const auto* configs = image.actors().find(request.actor);
+  const auto exists = configs != nullptr;
+  auto actor = exists ? metadata::parse_actor(request.actor, *configs) : fail(errc::not_found, "");
   const auto input = !actor || actor->inputs.empty() ? "" : actor->inputs.front();
   if (auto missing = missing_actor_permission(context, request, input, exists); !missing.empty())
     return refuse(error_code::topic_authorization_failed, "permission denied: it needs " + missing);

@@ -126,9 +126,9 @@ private:
   std::string plan_position(const restore_target& target, const metadata::actor_definition& actor) {
     const auto& name = actor.name;
     // The restore of single topics says nothing about an actor, unless it brings the actor's state.
-    const auto in_backup = stored_.find(name);
+    const auto* in_backup = stored_.find(name);
     const auto* changelog = find_topic(metadata::changelog_topic(name));
-    const auto is_whole = in_backup != stored_.end() && plan_.choices.is_whole_cluster();
+    const auto is_whole = in_backup != nullptr && plan_.choices.is_whole_cluster();
     const auto brings_state = changelog != nullptr && changelog->is_restored();
     if ((is_whole || brings_state) && is_unaligned(name))
       return unaligned_actor_text(name);
@@ -136,7 +136,7 @@ private:
       if (const auto* topic = find_topic(input); topic != nullptr && is_undeleted(target, *topic))
         if (!plan_.rewound_actors.contains(name) && !continue_on_undeleted(name, *topic))
           return rereading_actor_text(name, input);
-    if (is_whole && metadata::is_set(in_backup->second, metadata::actor_paused_key))
+    if (is_whole && metadata::is_set(*in_backup, metadata::actor_paused_key))
       return "actor '" + name + "' is paused afterwards, as it was in the source";
     return {};
   }

@@ -52,7 +52,7 @@ void history_recorder::follow(metadata::image_ptr image, const metadata::metadat
 
 void history_recorder::note_versions() {
   const auto& actors = image_->actors();
-  std::erase_if(noted_, [&](const auto& one) { return actors.find(one.first) == actors.end(); });
+  std::erase_if(noted_, [&](const auto& one) { return !actors.contains(one.first); });
   for (const auto& [actor, configs] : actors) {
     auto key = metadata::history_key(actor, configs);
     if (std::exchange(noted_[actor], key) == key)

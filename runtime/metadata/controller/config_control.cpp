@@ -377,8 +377,8 @@ error config_control::alter_broker(const altered_resource& wanted) {
 
 error config_control::alter_actor(const altered_resource& wanted) {
   auto& actors = image().actors();
-  auto known = actors.find(wanted.name);
-  option_owner owner{known == actors.end() ? config_overrides{} : known->second,
+  const auto* known = actors.find(wanted.name);
+  option_owner owner{known == nullptr ? config_overrides{} : *known,
                      {},
                      find_actor_option,
                      unknown_actor_option,
@@ -407,7 +407,7 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return {errc::invalid_config, "causes requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (actor->retiring && image().level() < metadata_level::retiring_actors)
       return {errc::invalid_config, "retire() requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
-    if (known == actors.end() && actors.size() >= actors_max)
+    if (known == nullptr && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     actor->incarnation = incarnation_after(into(), owner.current, *actor);
     after = with_version(owner.current, std::move(*actor), image().level());
@@ -415,7 +415,7 @@ error config_control::alter_actor(const altered_resource& wanted) {
   if (*after == owner.current)
     return {};
   if (image().level() >= metadata_level::retention_from_write)
-    add(output_retention_records(image(), {{wanted.name, *after}}));
+    add(output_retention_records(image(), *after));
   add({actor_record{wanted.name, {after->begin(), after->end()}}});
   declaration_control{into()}.end_grants(wanted.name, owner.current, *after);
   return {};

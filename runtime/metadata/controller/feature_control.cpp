@@ -86,7 +86,7 @@ result<std::vector<record>> feature_control::update(const metadata_image& image,
       records.emplace_back(feature_level_record{feature, level});
   const auto new_level = static_cast<metadata_level>(level_of(wanted, std::string{metadata_version_feature}));
   if (image.level() < metadata_level::retention_from_write && new_level >= metadata_level::retention_from_write)
-    std::ranges::move(output_retention_records(image, image.actors()), std::back_inserter(records));
+    std::ranges::move(output_retention_records(image), std::back_inserter(records));
   // These groups must keep getting whole records, even if their topic later comes under Kafka's rules.
   if (has_kafka_dead_letters(wanted) && !has_kafka_dead_letters(image.features()))
     image.group_configs().for_each([&](const std::string& group, const config_overrides& configs) {

@@ -18,28 +18,36 @@ std::vector<std::string_view> topics_written_by(const config_overrides& actor) {
   return topics;
 }
 
+std::vector<record> retention_records(const metadata_image& image, const std::set<std::string_view>& topics) {
+  std::vector<record> records;
+  for (const auto name : topics)
+    if (const auto* output = image.find_topic(name); output && !output->configs.contains(retention_from_key))
+      records.emplace_back(
+          topic_config_record{output->id, std::string{retention_from_key}, std::string{retention_from_write}});
+  return records;
+}
+
 } // namespace
 
 config_overrides with_output_retention(const metadata_image& image, std::string_view topic_name,
                                        config_overrides configs) {
   const auto writes_to_topic = [topic_name](const auto& actor) {
-    return std::ranges::count(topics_written_by(actor.second), topic_name) > 0;
+    return std::ranges::count(topics_written_by(actor.value), topic_name) > 0;
   };
   if (image.level() >= metadata_level::retention_from_write && std::ranges::any_of(image.actors(), writes_to_topic))
     configs.emplace(retention_from_key, retention_from_write);
   return configs;
 }
 
-std::vector<record> output_retention_records(const metadata_image& image, const actor_table& actors) {
+std::vector<record> output_retention_records(const metadata_image& image, const config_overrides& actor) {
+  return retention_records(image, {std::from_range, topics_written_by(actor)});
+}
+
+std::vector<record> output_retention_records(const metadata_image& image) {
   std::set<std::string_view> names;
-  for (const auto& [name, configs] : actors)
-    std::ranges::copy(topics_written_by(configs), std::inserter(names, names.end()));
-  std::vector<record> records;
-  for (const auto name : names)
-    if (const auto* output = image.find_topic(name); output && !output->configs.contains(retention_from_key))
-      records.emplace_back(
-          topic_config_record{output->id, std::string{retention_from_key}, std::string{retention_from_write}});
-  return records;
+  for (const auto& [name, configs] : image.actors())
+    names.insert_range(topics_written_by(configs));
+  return retention_records(image, names);
 }
 
 } // namespace troupe::metadata

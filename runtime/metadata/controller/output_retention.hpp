@@ -11,7 +11,9 @@ namespace troupe::metadata {
 config_overrides with_output_retention(const metadata_image& image, std::string_view topic_name,
                                        config_overrides configs);
 
-/// Sets retention.from = write in the existing topics that these actors write to, unless they have that config.
-std::vector<record> output_retention_records(const metadata_image& image, const actor_table& actors);
+/// Sets retention.from = write in the existing topics that this actor writes to, unless they have that config.
+std::vector<record> output_retention_records(const metadata_image& image, const config_overrides& actor);
+/// The same for all actors of the image.
+std::vector<record> output_retention_records(const metadata_image& image);
 
 } // namespace troupe::metadata

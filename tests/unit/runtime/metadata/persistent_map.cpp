@@ -23,6 +23,10 @@ std::map<int, int> contents(const persistent_map<int, int>& m) {
     all[key] = value;
   });
   CAF_REQUIRE(sorted);
+  auto is_same = [](const auto& entry, const auto& pair) {
+    return entry.key == pair.first && entry.value == pair.second;
+  };
+  CAF_REQUIRE(std::ranges::equal(m, all, is_same));
   return all;
 }
 

@@ -98,7 +98,7 @@ CAF_TEST(an actor keeps its incarnation until it is deleted) {
     for (const auto& [key, value] : configs)
       wanted.changes.push_back({key, config_operation::set, value});
     CAF_REQUIRE(run<alter_configs_reply>(alter_configs{{wanted}}).resources.front().what == errc::none);
-    return configs.empty() ? 0 : parse_actor("a", image().actors().at("a"))->incarnation;
+    return configs.empty() ? 0 : parse_actor("a", *image().actors().find("a"))->incarnation;
   };
   CAF_CHECK_EQUAL(define({{"type", "copy"}}), 0);
   const auto first = define({{"type", "copy"}, {"dead.letter.topic", "dead"}});

@@ -29,19 +29,19 @@ CAF_TEST(a definition is stored and changed and deleted) {
   CAF_CHECK(alter({{"type", "copy"}, {"inputs", "x, y"}, {"restart", "always"}}) == errc::none);
   CAF_CHECK(alter({{"paused", "true"}}) == errc::none);
   auto restored = decode_snapshot(encode_snapshot(image()).view()).value();
-  CAF_CHECK((restored->actors().at("a") == actor_configs{{"type", "copy"}, {"inputs", "x,y"}, {"paused", "true"}}));
+  CAF_CHECK((*restored->actors().find("a") == actor_configs{{"type", "copy"}, {"inputs", "x,y"}, {"paused", "true"}}));
   CAF_CHECK(alter({{"inputs", "x ,y"}}) == errc::none && last.empty());
   CAF_CHECK(alter({}, true) == errc::none && image().actors().empty());
 }
 
 CAF_TEST(only a change of the definition is a new version and only once the level allows it) {
-  auto stored = [this] { return parse_actor("a", image().actors().at("a")).value(); };
+  auto stored = [this] { return parse_actor("a", *image().actors().find("a")).value(); };
   auto by = [](actor_configs configs, const std::string& principal) {
     configs[std::string{actor_version_principal_key}] = principal;
     return configs;
   };
   CAF_CHECK(alter(by({{"type", "copy"}, {"version", "7"}}, "User:ada")) == errc::none);
-  CAF_CHECK((image().actors().at("a") == actor_configs{{"type", "copy"}}));
+  CAF_CHECK((*image().actors().find("a") == actor_configs{{"type", "copy"}}));
   commit({feature_level_record{std::string{metadata_version_feature},
                                static_cast<std::int16_t>(metadata_level::actor_history)}});
   CAF_CHECK(alter(by({{"inputs", "x"}}, "User:ada")) == errc::none);
