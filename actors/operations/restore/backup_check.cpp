@@ -2,6 +2,7 @@
 
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/restore/actor_state.hpp"
+#include "actors/operations/restore/topic_planning.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
@@ -22,11 +23,14 @@ struct backup_read {
 
 result<damaged_backups> check_backups(const backup_reader& reader, backup& source, std::set<std::string>& intact) {
   std::vector<backup_read> reads;
-  for (auto& [name, topic] : source.topics)
-    for (std::size_t i = 0; i < topic.partitions.size() && metadata::traits_of(name).is_restorable; ++i)
+  for (auto& [name, topic] : source.topics) {
+    if (!metadata::traits_of(name).is_restorable || restored_kind(topic) != metadata::tier_kind::backup)
+      continue;
+    for (std::size_t i = 0; i < topic.partitions.size(); ++i)
       if (auto& one = topic.partitions[i];
-          one.state.kind == metadata::tier_kind::backup && one.manifest && !intact.contains(one.state.manifest))
+          one.state.kind != metadata::tier_kind::none && one.manifest && !intact.contains(one.state.manifest))
         reads.push_back({{name, i}, &one, one.state.start});
+  }
   std::atomic<bool> is_unavailable{false};
   for_each_parallel(reads.size(), backup_readers_max, [&](std::size_t index) {
     auto& read = reads[index];

@@ -13,22 +13,15 @@ using metadata::tier_kind;
 
 constexpr std::size_t names_shown_max = 5;
 
-/// A topic that becomes tiered changes its partitions one by one.
-tier_kind stored_kind(const stored_topic& topic) {
-  auto kind = tier_kind::none;
-  for (const auto& one : topic.partitions)
-    if (one.state.kind != tier_kind::none && kind != tier_kind::tiered)
-      kind = one.state.kind;
-  return kind;
+bool has_tiered_partition(const stored_topic& topic) {
+  return std::ranges::any_of(topic.partitions, [](const auto& one) { return one.state.is_tiered(); });
 }
 
-/// A backup that was never compacted has the objects that tiering would have, so it becomes tiered as it is.
-metadata::tier_state state_as(tier_kind kind, const stored_partition& partition) {
-  auto state = partition.state;
-  if (kind == tier_kind::tiered && state.kind == tier_kind::backup && partition.manifest
-      && partition.manifest->compacted_end == offset{0})
-    state.kind = kind;
-  return state.kind == kind ? state : metadata::tier_state{kind, 1};
+metadata::tier_state state_as(tier_kind kind, metadata::tier_state state) {
+  if (state.kind == tier_kind::none)
+    return {kind, 1};
+  state.kind = kind;
+  return state;
 }
 
 /// Empty if it came from a node's file, which releases before 0.10.0 did not record in their snapshots.
@@ -48,8 +41,9 @@ bool is_of_older_release(const metadata::metadata_image& image) {
 }
 
 /// The heads may be newer than the snapshot, and the source may have had its cleanup.policy from a node's file.
-metadata::config_overrides restored_configs(const metadata::metadata_image& image, const metadata::topic& topic,
+metadata::config_overrides restored_configs(const metadata::metadata_image& image, const stored_topic& stored,
                                             const std::string& name, tier_kind kind) {
+  const auto& topic = *stored.topic;
   const std::string policy_key = "cleanup.policy";
   auto configs = topic.configs;
   std::erase_if(configs, [is_synced = metadata::traits_of(name).is_always_synced](const auto& one) {
@@ -66,7 +60,9 @@ metadata::config_overrides restored_configs(const metadata::metadata_image& imag
   } else if (kind == tier_kind::backup) {
     configs.erase(std::string{metadata::remote_storage_key});
     configs.erase("remote.log.copy.disable");
-    if (is_compacted)
+    if (has_tiered_partition(stored)) // so the source no longer compacted it
+      configs[policy_key] = "delete";
+    else if (is_compacted)
       configs[policy_key] = policy;
     else if (is_of_older_release(image))
       configs[policy_key] = "compact";
@@ -77,8 +73,8 @@ metadata::config_overrides restored_configs(const metadata::metadata_image& imag
 topic_plan plan_one_topic(const restore_source& source, const stored_topic& stored, const restore_choices& choices) {
   const auto& topic = *stored.topic;
   topic_plan plan{choices.new_name.empty() ? topic.name : choices.new_name, topic.name, topic.id};
-  plan.kind = stored_kind(stored);
-  plan.configs = restored_configs(*source.stored.snapshot.image, topic, plan.name, plan.kind);
+  plan.kind = restored_kind(stored);
+  plan.configs = restored_configs(*source.stored.snapshot.image, stored, plan.name, plan.kind);
   if (!topic.partitions.empty())
     plan.replicas = static_cast<std::int16_t>(topic.partitions.front().replication_factor());
   for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
@@ -88,7 +84,7 @@ topic_plan plan_one_topic(const restore_source& source, const stored_topic& stor
     partition.needs_repair = one.needs_repair;
     partition.other_histories = one.other_histories;
     if (plan.kind != tier_kind::none)
-      partition.state = state_as(plan.kind, one);
+      partition.state = state_as(plan.kind, one.state);
     if (!partition.state.has_records())
       partition.state.manifest.clear();
     auto damaged = source.damaged.find({topic.name, i});
@@ -169,6 +165,7 @@ struct topic_remarks {
   std::vector<std::string> kept_retention;
   std::vector<std::string> kept_policy;
   std::vector<std::string> replaced;
+  std::vector<std::string> not_tiered;
 
   /// A topic that the source did not compact would lose all but the last record of each key.
   void keep_policy(const metadata::metadata_image& source, const restore_target& target, topic_plan& topic) {
@@ -199,7 +196,9 @@ struct topic_remarks {
       default_retention.push_back(topic.name);
   }
 
-  void add(const metadata::metadata_image& source, const topic_plan& topic) {
+  void add(const metadata::metadata_image& source, const stored_topic& stored, const topic_plan& topic) {
+    if (topic.kind == tier_kind::backup && has_tiered_partition(stored))
+      not_tiered.push_back(topic.name);
     if (topic.replaces_unused)
       replaced.push_back(topic.name);
     auto was_uploaded = [](const partition_plan& one) { return one.stored_end > offset{0}; };
@@ -217,6 +216,7 @@ struct topic_remarks {
     note("these topics exist but have never had a record, so they are replaced; keep their producers stopped",
          replaced);
     note("these topics get fewer replicas than they had, because the cluster has fewer brokers", reduced);
+    note("these topics were only partly tiered, so they come back without tiering; turn it on again", not_tiered);
     note("these topics had no backup, so their records are lost and they come back empty", never_stored);
     note("these topics have nothing in the store, so they come back empty", not_uploaded);
     note("these topics get the source's default retention as a config, because this cluster's is shorter",
@@ -227,6 +227,16 @@ struct topic_remarks {
 };
 
 } // namespace
+
+tier_kind restored_kind(const stored_topic& topic) {
+  const auto is_backup = [](const stored_partition& one) { return one.state.kind == tier_kind::backup; };
+  const auto is_compacted = [&](const stored_partition& one) {
+    return is_backup(one) && one.manifest && one.manifest->compacted_end > offset{0};
+  };
+  if (has_tiered_partition(topic) && std::ranges::none_of(topic.partitions, is_compacted))
+    return tier_kind::tiered;
+  return std::ranges::any_of(topic.partitions, is_backup) ? tier_kind::backup : tier_kind::none;
+}
 
 std::set<std::string> folders_of(const backup& source, const stored_topic& stored) {
   std::set<std::string> folders{tier::topic_folder(source.snapshot.image->cluster_id(), stored.topic->id)};
@@ -260,7 +270,7 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
         remarks.reduced.push_back(topic.name);
     }
     if (topic.action == topic_action::create) {
-      remarks.add(*plan.snapshot.image, topic);
+      remarks.add(*plan.snapshot.image, stored, topic);
       remarks.keep_policy(*plan.snapshot.image, target ? *target : unlimited, topic);
       remarks.keep_retention(*plan.snapshot.image, target ? *target : unlimited, topic);
     }

@@ -5,6 +5,10 @@
 
 namespace troupe::operations {
 
+/// A topic that becomes tiered changes its partitions one by one, so some may still have a backup. Both kinds have the
+/// same objects, except that a backup may be compacted. Such a backup can only be loaded, so the topic is then loaded.
+metadata::tier_kind restored_kind(const stored_topic& topic);
+
 /// Adds the topics, and the notes and problems about them.
 void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,
                           restore_plan& plan);

@@ -19,6 +19,19 @@ CAF_TEST(a partition that was not tiered yet keeps the records of its backup) {
   CAF_CHECK_EQUAL(state.end.value(), 100);
 }
 
+CAF_TEST(a compacted partition of a topic that was becoming tiered keeps its records too) {
+  auto compacted = std::make_shared<tier::manifest>(*stored("orders", 1).manifest);
+  compacted->compacted_end = offset{50};
+  stored("orders", 1).manifest = compacted;
+  stored("orders", 1).state.kind = tier_kind::backup;
+  const auto made = plan();
+  const auto& orders = topic_in(made, "orders");
+  for (const auto& partition : orders.partitions)
+    CAF_CHECK(partition.state.kind == tier_kind::backup && partition.state.end == offset{100});
+  CAF_CHECK(orders.configs.at("cleanup.policy") == "delete" && !orders.configs.contains("remote.storage.enable"));
+  CAF_CHECK(mentions(made.notes, "only partly tiered"));
+}
+
 CAF_TEST(topics keep their configs except for throttles and ownership) {
   for (const auto* key : {"retention.ms", "leader.replication.throttled.replicas", "remote.log.delete.restored"})
     change(metadata::topic_config_record{id_of("orders"), key, "7"});
