@@ -131,7 +131,7 @@ void local_replica::flush_if_due() {
     write_out();
   }
   auto force = flush_until_ > log_->flushed_end() || unflushed_->must_flush();
-  send_order(log_->next_flush(context_.wall(), force));
+  send_order(log_->next_flush(context_.latest_wall(), force)); // the clock that dates the appends
 }
 
 void local_replica::send_order(std::optional<storage::flush_request> order) {

@@ -160,6 +160,17 @@ CAF_TEST(a producer does not expire because a slow clock is corrected) {
   CAF_CHECK_EQUAL(box.producers[0].producers.size(), 1u);
 }
 
+CAF_TEST(a clock that is ahead on another node delays no flush) {
+  start();
+  clock.peer_ahead_ms = 10 * environment.log.flush_ms;
+  write({.producer = 9, .sequence = 0});
+  CAF_CHECK(box.flushes.empty());
+  clock.now = clock.now + environment.log.flush_ms;
+  caf::anon_send(one, housekeep{});
+  run();
+  CAF_CHECK_EQUAL(box.flushes.size(), 1u);
+}
+
 CAF_TEST(who leads no more keeps little of what is flushed in memory) {
   environment.cache = std::make_shared<cache_budget>(1 << 30);
   start();
