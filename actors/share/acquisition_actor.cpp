@@ -54,7 +54,7 @@ public:
     settings_ = std::move(settings);
     const auto& [group, partition] = settings_.of;
     topic_name_ = settings_.image->find_topic(partition.topic)->name;
-    core_.emplace(share::letter_origin{group, topic_name_, partition.partition}, settings_.epoch);
+    core_.emplace(share::letter_origin{group, topic_name_, partition.partition}, settings_.epoch, settings_.allowance);
     configure();
     return {handler<share_request>(), handler<routed_call>(),        handler<fetch_reply>(),
             handler<fetch_wakeup>(),  handler<share_stop_waiting>(), handler<list_offset_reply>(),

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/share/share_router.hpp"
+#include "runtime/share/batch_thinner.hpp"
 
 namespace troupe {
 
@@ -19,6 +20,7 @@ struct acquisition_settings {
   metadata::image_ptr image;
   caf::actor manager;
   std::shared_ptr<const share_manager_settings> node;
+  share::thinner_allowance allowance; ///< shared by the node's share-partitions
 };
 
 /// The actor takes share_request, share_stop_waiting and view_update.

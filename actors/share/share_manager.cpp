@@ -11,6 +11,8 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t share_partitions_max = 100'000;
+/// For the batches that all share-partitions keep decompressed.
+constexpr std::int64_t kept_batches_max_bytes = 32 << 20;
 constexpr std::chrono::seconds dead_letter_scan_interval{5};
 
 class share_manager_state {
@@ -76,7 +78,8 @@ private:
     auto label = image->find_topic(of.partition.topic)->name + "-" + std::to_string(of.partition.partition.value())
                  + " for " + printable(of.group.substr(0, limits::topic_name_max_bytes));
     child one{{}, 0, *log_of(of.partition), image->find_partition(of.partition)->leader_epoch};
-    one.actor = spawn_acquisition(self_->system(), {of, label, one.log, one.epoch, image, self_, settings_});
+    one.actor =
+        spawn_acquisition(self_->system(), {of, label, one.log, one.epoch, image, self_, settings_, allowance_});
     supervision::child_options options{label};
     options.on_failure = [this, of](const std::string&) { forget(children_.find(of)); };
     one.id = supervisor_.add(supervision::tree::share_partition, std::move(options), one.actor);
@@ -119,6 +122,7 @@ private:
 
   caf::event_based_actor* self_;
   std::shared_ptr<const share_manager_settings> settings_;
+  share::thinner_allowance allowance_ = std::make_shared<std::atomic<std::int64_t>>(kept_batches_max_bytes);
   view_ptr view_ = std::make_shared<broker_view>();
   std::optional<share_router> router_;
   child_map children_;

@@ -1,6 +1,6 @@
 #include "runtime/record/thin_batch.hpp"
 
-#include "runtime/record/batch_parts.hpp"
+#include "runtime/record/rebuilt_batch.hpp"
 #include "runtime/record/varint.hpp"
 #include <troupe/check.hpp>
 
@@ -15,26 +15,6 @@ namespace troupe::record {
 namespace {
 
 namespace at = position;
-
-void finish(char* batch, std::size_t size, std::int32_t record_count, timestamp_ms newest) {
-  store_be(batch + at::length, static_cast<std::int32_t>(size - length_prefix_bytes));
-  store_be(batch + at::max_timestamp, newest.value());
-  store_be(batch + at::record_count, record_count);
-  store_crc(batch, size);
-}
-
-/// The header and the codec of `batch`, with other records.
-result<bytes> rebuilt(const batch_view& batch, std::vector<char> section, std::int32_t count, timestamp_ms newest,
-                      std::size_t max_bytes) {
-  auto header = batch.data().substr(0, at::records);
-  std::vector<char> made(header.begin(), header.end());
-  compress(batch.compression(), {section.data(), section.size()}, made);
-  section = std::vector<char>{}; // frees it before the last copy
-  if (made.size() > max_bytes)
-    return fail(errc::too_large, "the compacted batch at offset " + std::to_string(batch.base_offset().value()));
-  finish(made.data(), made.size(), count, newest);
-  return bytes::copy_of({made.data(), made.size()});
-}
 
 void append_tombstone(std::vector<char>& section, std::int64_t timestamp_delta, std::int64_t offset_delta,
                       std::string_view key) {
@@ -76,7 +56,7 @@ result<thinned_batch> thin_batch(const batch_view& batch,
   kept.insert(kept.end(), run.begin(), run.end());
   // Only a batch that is large already shows that the cluster's metadata.version allows large ones.
   auto max_bytes = batch.size() > limits::batch_max_bytes ? limits::large_batch_max_bytes : limits::batch_max_bytes;
-  return rebuilt(batch, std::move(kept), out.record_count, newest, max_bytes).transform([&](bytes data) {
+  return rebuilt_batch(batch, std::move(kept), out.record_count, newest, max_bytes).transform([&](bytes data) {
     out.data = std::move(data);
     return std::move(out);
   });
@@ -105,14 +85,14 @@ result<bytes> with_tombstones(const batch_view& batch, const std::map<offset, st
   }
   if (!records->ok())
     return fail(errc::malformed, "a record of the batch at " + std::to_string(batch.base_offset().value()));
-  return rebuilt(batch, std::move(section), count, batch.max_timestamp(), limits::large_batch_max_bytes);
+  return rebuilt_batch(batch, std::move(section), count, batch.max_timestamp(), limits::large_batch_max_bytes);
 }
 
 bytes without_records(const batch_view& batch) {
   auto made = bytes::copy_of(batch.data().substr(0, at::records));
   auto* data = made.mutable_data();
   store_be(data + at::attributes, static_cast<std::int16_t>(batch.attributes() & ~attribute::compression_mask));
-  finish(data, made.size(), 0, no_timestamp);
+  finish_header(data, made.size(), 0, no_timestamp);
   return made;
 }
 
@@ -128,7 +108,7 @@ bytes empty_batch(offset base, offset last, leader_epoch epoch) {
   store_be(data + at::producer_id, no_producer_id.value());
   store_be(data + at::producer_epoch, std::int16_t{-1});
   store_be(data + at::base_sequence, std::int32_t{-1});
-  finish(data, made.size(), 0, no_timestamp);
+  finish_header(data, made.size(), 0, no_timestamp);
   return made;
 }
 

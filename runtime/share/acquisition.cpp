@@ -3,7 +3,6 @@
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/record_view.hpp"
 #include "runtime/record/replay_header.hpp"
-#include "runtime/record/thin_batch.hpp"
 
 #include <set>
 
@@ -64,28 +63,20 @@ struct used_batch {
   std::int64_t acquired = 0;
 };
 
-/// The batch as compaction would leave it if it kept only the acquired records, which every client can read. It stays
-/// whole if that would save less than half of its records.
-bytes thinned_to(const used_batch& used, std::span<const acquired_range> acquired) {
+/// The batch stays whole if thinning would save less than half of its records.
+bytes thinned_to(const used_batch& used, std::span<const acquired_range> acquired, batch_thinner& thinner) {
   const auto& whole = used.batch->data;
   const auto view = *record::batch_view::parse(whole.view());
   if (whole.size() < thinned_batch_min_bytes || 2 * used.acquired > view.record_count())
     return whole;
-  if (!view.crc_ok()) // a new checksum would hide the corruption from the client
-    return whole;
-  auto thinned = record::thin_batch(view, [acquired](const record::record_view&, offset at) {
-    const auto range = std::ranges::lower_bound(acquired, at, {}, &acquired_range::last);
-    return range != acquired.end() && range->first <= at;
-  });
-  const auto is_smaller = thinned && !thinned->data.empty() && thinned->data.size() < whole.size();
-  return is_smaller ? thinned->data : whole;
+  return thinner.thin(view, acquired).value_or(whole);
 }
 
 /// Returns the bytes that thinning has saved.
-std::int64_t add_batches(std::span<const used_batch> all, outcome& into) {
+std::int64_t add_batches(std::span<const used_batch> all, batch_thinner& thinner, outcome& into) {
   std::int64_t saved_bytes = 0;
   for (const auto& used : all) {
-    auto data = thinned_to(used, into.acquired);
+    auto data = thinned_to(used, into.acquired, thinner);
     saved_bytes += std::ssize(used.batch->data) - std::ssize(data);
     if (into.batches.empty() || !into.batches.back().extend(data))
       into.batches.push_back(std::move(data));
@@ -134,7 +125,7 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
 }
 
 void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
-                     const window_context& context, outcome& into) {
+                     const window_context& context, batch_thinner& thinner, outcome& into) {
   auto& budget = *asked.fetch;
   auto left = budget.records.exchange(0);
   std::vector<used_batch> used;
@@ -162,7 +153,7 @@ void acquire_records(delivery_window& window, std::span<const data_batch> batche
     left = suspects ? 0 : left - (end.value() - run->first.value());
     from = end;
   }
-  budget.size_bytes += add_batches(used, into);
+  budget.size_bytes += add_batches(used, thinner, into);
   if (left > 0 && budget.size_bytes > 0)
     budget.records = left;
 }

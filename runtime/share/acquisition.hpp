@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/record/transaction_marker.hpp"
+#include "runtime/share/batch_thinner.hpp"
 #include "runtime/share/delivery_window.hpp"
 #include "runtime/share/outcome.hpp"
 
@@ -35,6 +36,6 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
 /// Locks the records of `batches` whose turn it is for the member, within its budget. Of a batch that mostly has other
 /// records, the member gets only its own.
 void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
-                     const window_context& context, outcome& into);
+                     const window_context& context, batch_thinner& thinner, outcome& into);
 
 } // namespace troupe::share

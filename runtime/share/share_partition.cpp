@@ -217,9 +217,11 @@ void share_partition::deliver(std::span<const data_batch> batches, bool has_more
       one.too_few_at = readable_end_;
       continue;
     }
-    acquire_records(*window_, batches, one.what, context(), one.reply);
+    acquire_records(*window_, batches, one.what, context(), thinner_, one.reply);
     fetch = nullptr;
   }
+  if (const auto next = window_->next_available(batches.front().first, config_); !next || next->first >= end)
+    thinner_.clear();
 }
 
 void share_partition::copy(std::span<const data_batch> batches) {

@@ -33,7 +33,8 @@ struct partition_output {
 
 class share_partition {
 public:
-  share_partition(letter_origin origin, leader_epoch epoch) : origin_(std::move(origin)), epoch_(epoch) {}
+  share_partition(letter_origin origin, leader_epoch epoch, thinner_allowance allowance)
+      : origin_(std::move(origin)), epoch_(epoch), thinner_(std::move(allowance)) {}
 
   void configure(metadata::share_config config);
   void set_letter_format(letter_format format) { origin_.format = format; }
@@ -96,6 +97,7 @@ private:
 
   letter_origin origin_;
   leader_epoch epoch_;
+  batch_thinner thinner_;
   metadata::share_config config_;
   coordinator::moment now_;
   partition_output out_;

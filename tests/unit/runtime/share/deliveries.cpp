@@ -232,6 +232,30 @@ CAF_TEST(a member gets a valid batch with only its own records) {
   }
 }
 
+CAF_TEST(a batch is decompressed once and released with its last record) {
+  const auto allowed = allowance->load();
+  append(200);
+  max_records = 1;
+  fetch();
+  CAF_CHECK_LESS(allowance->load(), allowed);
+  log.slices[0].mutable_data()[log.slices[0].size() - 2] ^= 1; // a second reading would find this
+  for (auto left = 199; left > 0; --left) {
+    fetch();
+    const auto sent = record::batch_view::parse(replies[last].batches.at(0).view()).value();
+    CAF_REQUIRE(sent.crc_ok() && sent.record_count() == 1);
+  }
+  CAF_CHECK_EQUAL(allowance->load(), allowed);
+}
+
+CAF_TEST(a batch beyond the allowance is thinned without being kept) {
+  *allowance = 100;
+  append(200);
+  max_records = 1;
+  fetch();
+  CAF_CHECK_EQUAL(record::batch_view::parse(replies[last].batches.at(0).view())->record_count(), 1);
+  CAF_CHECK_EQUAL(allowance->load(), 100);
+}
+
 CAF_TEST(a corrupt batch gets no new checksum) {
   append(200);
   log.slices[0].mutable_data()[log.slices[0].size() - 2] ^= 1;

@@ -140,7 +140,7 @@ struct share_rig {
 
   /// Returns the former leader.
   share_partition fail_over() {
-    return std::exchange(core, share_partition{{id, "t", partition_id{0}}, leader_epoch{++epoch}});
+    return std::exchange(core, share_partition{{id, "t", partition_id{0}}, leader_epoch{++epoch}, allowance});
   }
 
   std::string id = "g";
@@ -152,7 +152,8 @@ struct share_rig {
   coordinator::share_group group;
   metadata::share_config config;
   std::int32_t epoch = 0;
-  share_partition core{{id, "t", partition_id{0}}, leader_epoch{0}};
+  thinner_allowance allowance = std::make_shared<std::atomic<std::int64_t>>(1 << 20);
+  share_partition core{{id, "t", partition_id{0}}, leader_epoch{0}, allowance};
   log_read log{errc::none, offset{0}, offset{0}, offset{0}};
   std::map<coordinator::ticket, outcome> replies;
   coordinator::ticket last = 0;
