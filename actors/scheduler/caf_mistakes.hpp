@@ -1,5 +1,6 @@
 // The compiler's errors for common mistakes in a CAF actor. The specializations here match only code that CAF cannot
 // compile. They replace up to a thousand lines from CAF's templates by one error that says what to write.
+// They assert `false`, because GCC explains any other failed condition in up to twenty further lines.
 #pragma once
 
 #include <caf/all.hpp>
@@ -17,8 +18,11 @@ template <class T>
 concept unsendable = !caf::allowed_unsafe_message_type<T>::value && !caf::detail::is_serializable<T>::value;
 
 template <class T>
-struct message_element {
-  static_assert(!unsendable<T>,
+struct message_element {};
+
+template <unsendable T>
+struct message_element<T> {
+  static_assert(false,
                 "a CAF actor sends or returns a type T that CAF does not know. For a message between actors, write "
                 "`CAF_ALLOW_UNSAFE_MESSAGE_TYPE(T)` after T, outside any namespace. For the reply to an ask, write "
                 "`return troupe::encoded(value)`");
@@ -44,14 +48,13 @@ public:
 };
 
 template <class Handler>
-requires(!troupe::detail::has_one_signature<Handler>) class trivial_match_case<Handler>
-    : public trivial_match_case<void (*)()> {
-public:
-  static_assert(troupe::detail::has_one_signature<Handler>,
-                "each handler of a CAF actor must name the types of its parameters, without `auto`: write "
-                "`[](const troupe::message& record, troupe::context& context) { ... }`");
+requires(!troupe::detail::has_one_signature<Handler>) struct detail::lift_behavior<Handler, false> {
+  static_assert(false, "each handler of a CAF actor must name the types of its parameters, without `auto`: write "
+                       "`[](const troupe::message& record, troupe::context& context) { ... }`");
 
-  trivial_match_case(Handler /*handler*/) : trivial_match_case<void (*)()>(nullptr) {}
+  struct type : trivial_match_case<void (*)()> {
+    type(Handler /*handler*/) : trivial_match_case<void (*)()>(nullptr) {}
+  };
 };
 
 } // namespace caf

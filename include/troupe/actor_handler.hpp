@@ -65,15 +65,15 @@ handler_type actor_handler_from(Spawn spawn) {
 /// Each handler is system.spawn(behavior, arguments...).
 template <class Behavior, class... Arguments>
 handler_type actor_handler(Behavior behavior, Arguments... arguments) {
-  static_assert(detail::spawnable_with<Behavior, Arguments...>,
-                "actor_handler(f, arguments...) needs `caf::behavior f(caf::event_based_actor*, ARGUMENTS...)`, which "
-                "returns `{[](const troupe::message&, troupe::context&) { ... }}`");
-  if constexpr (detail::spawnable_with<Behavior, Arguments...>)
+  if constexpr (detail::spawnable_with<Behavior, Arguments...>) {
     return actor_handler_from([=](caf::actor_system& system) {
       return detail::wake_handler(caf::actor_cast<caf::actor>(system.spawn<caf::lazy_init>(behavior, arguments...)));
     });
-  else
+  } else {
+    static_assert(false, "actor_handler(f, arguments...) needs `caf::behavior f(caf::event_based_actor*, "
+                         "ARGUMENTS...)`, which returns `{[](const troupe::message&, troupe::context&) { ... }}`");
     return {nullptr, false};
+  }
 }
 
 } // namespace troupe

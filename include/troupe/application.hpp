@@ -20,27 +20,27 @@ public:
   }
   template <class T, class... Arguments>
   application& add(std::string /*name*/, Arguments... /*arguments*/) requires(!detail::handler_code<T>) {
-    static_assert(detail::handler_code<T>, "a handler needs a public `void operator()(const troupe::message&, "
-                                           "troupe::context&)`; see <troupe/handler.hpp>");
+    static_assert(false, "a handler needs a public `void operator()(const troupe::message&, "
+                         "troupe::context&)`; see <troupe/handler.hpp>");
     return *this;
   }
   application& add(std::string name, handler_type type);
   /// The first parameter keeps add<T>() from choosing it.
   template <int&... None, class T>
   application& add(std::string /*name*/, T /*code*/) requires(!std::convertible_to<T, handler_type>) {
-    static_assert(std::convertible_to<T, handler_type>,
-                  "a handler must accept `(const troupe::message&, troupe::context&)`. For a CAF actor, write "
-                  "`add(name, troupe::actor_handler(f))`; see <troupe/actor_handler.hpp>");
+    static_assert(false, "a handler must accept `(const troupe::message&, troupe::context&)`. For a CAF actor, write "
+                         "`add(name, troupe::actor_handler(f))`; see <troupe/actor_handler.hpp>");
     return *this;
   }
   /// One T for each key: see <troupe/entity.hpp>.
   template <class T>
   application& add_entity(std::string name) {
-    static_assert(detail::entity_code<T>, "an entity needs a default constructor and a public `void operator()(const "
-                                          "troupe::message&, troupe::context&)`; see <troupe/entity.hpp>");
     if constexpr (detail::entity_code<T>) {
       detail::check_signatures<T>();
       add<detail::entity_handler<T>>(std::move(name));
+    } else {
+      static_assert(false, "an entity needs a default constructor and a public `void operator()(const "
+                           "troupe::message&, troupe::context&)`; see <troupe/entity.hpp>");
     }
     return *this;
   }
@@ -48,9 +48,10 @@ public:
   /// For context::call() in every type: see <troupe/task.hpp>. Throws std::invalid_argument for a bad name or option.
   template <class Code>
   application& add_task(std::string name, Code code, const task_options& options = {}) {
-    static_assert(detail::task_code<Code>, "a task is a function `Result(const Argument&, const troupe::attempt&)`");
     if constexpr (detail::task_code<Code>)
       add_defined_task(std::move(name), detail::define_task(std::function{std::move(code)}, options));
+    else
+      static_assert(false, "a task is a function `Result(const Argument&, const troupe::attempt&)`");
     return *this;
   }
 
