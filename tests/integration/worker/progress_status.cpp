@@ -66,7 +66,9 @@ struct watched : shop {
 
   std::string metrics_text() const {
     monitoring::actor_metrics counted;
-    counted.define({{"a", to_configs(actor)}});
+    metadata::actor_table defined;
+    metadata::actor_table::editor{defined}.set("a", to_configs(actor));
+    counted.define(defined);
     counted.update({instances("a").at(0)});
     std::string text;
     metrics::text_sink sink{text};

@@ -147,7 +147,9 @@ CAF_TEST(the counters of an actor do not fall when its instances move) {
     return worker::instance_status{"a", number, worker::instance_state::running, 0, handled};
   };
   monitoring::actor_metrics actors;
-  actors.define({{"a", {{"type", "copy"}}}});
+  metadata::actor_table defined;
+  metadata::actor_table::editor{defined}.set("a", {{"type", "copy"}});
+  actors.define(defined);
   actors.update({instance(0, 10), instance(1, 20)});
   actors.update({instance(0, 11)});
   CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_handled_total"), "a/31");
@@ -160,7 +162,7 @@ CAF_TEST(the counters of an actor do not fall when its instances move) {
 
 CAF_TEST(lost state and input have metrics) {
   monitoring::actor_metrics actors;
-  actors.define({{"a", {{"type", "copy"}}}});
+  actors.define(defined);
   actors.update({{.actor = "a", .instance = 0, .input_gaps = 2, .is_state_lost = true}});
   CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_state_lost"), "a/1");
   actors.update({{.actor = "a", .instance = 0, .needs_operator = true}});
