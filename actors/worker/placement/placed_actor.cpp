@@ -170,10 +170,22 @@ private:
     set_identity(notice.identity);
     self_->send(member_, client::rebalance_done{notice.id});
     // A static member that restarts gets the assignment for its former version, and only a change makes it rebalance.
-    if (announced_version(notice.user_data) != actor_->version()
-        || (!is_outdated_ && announces_outdated(notice.user_data)))
+    if (is_finishing_)
+      refuse_new_instances();
+    else if (announced_version(notice.user_data) != actor_->version()
+             || (!is_outdated_ && announces_outdated(notice.user_data)))
       self_->send(member_, client::request_rebalance{std::to_string(actor_->version()) + " restarted"});
     reconcile();
+  }
+
+  /// A node that is stopping starts no instance, so one that it is given would wait until it has left the group.
+  void refuse_new_instances() {
+    const auto refused_before = refused_.size();
+    for (const auto& input : owned_)
+      if (const auto number = instance_of(input, actor_->definition.placement); !instances_.contains(number))
+        refused_.insert(number);
+    if (refused_.size() > refused_before)
+      send_announcement();
   }
 
   /// The instances move to the other nodes. This one takes them again later, because the cause may have ended.
@@ -260,11 +272,11 @@ private:
         add_instance(number, std::move(partitions));
     keep_standbys();
     finish_drained();
-    if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.now != stage::working; }))
-      return;
-    if (revocation_)
+    // An instance that stops for another reason may take seconds, and must not hold up those that move to other nodes.
+    const auto is_revoked = [this](const auto& one) { return !std::ranges::includes(owned_, one.second.partitions); };
+    if (revocation_ && std::ranges::none_of(instances_, is_revoked))
       self_->send(member_, client::rebalance_done{*std::exchange(revocation_, {})});
-    if (is_finishing_)
+    if (is_finishing_ && instances_.empty())
       children_.stop(std::chrono::milliseconds{2 * leave_timeout_ms}, [this] { self_->quit(exit_reason_); });
   }
 
@@ -288,12 +300,15 @@ private:
       return;
     supervision::run_after(self_, standby_announcement_delay, [this] {
       is_announcing_ = false;
-      auto list = actor_->has_changelog() ? standbys_.list() : standby_list{.warm = standby_for_};
       if (!is_finishing_)
-        self_->send(member_, client::request_rebalance{
-                                 announce_version(actor_->version()).append(is_outdated_ ? outdated_word : "")
-                                 + to_words(list) + refusal_words(refused_)});
+        send_announcement();
     });
+  }
+
+  void send_announcement() {
+    const auto list = actor_->has_changelog() ? standbys_.list() : standby_list{.warm = standby_for_};
+    const auto version = announce_version(actor_->version()).append(is_outdated_ ? outdated_word : "");
+    self_->send(member_, client::request_rebalance{version + to_words(list) + refusal_words(refused_)});
   }
 
   void add_instance(std::int32_t number, client::partition_set partitions) {

@@ -51,7 +51,8 @@ TROUPE_JSON(meter, deliveries)
 
 class metering : public shop {
 public:
-  explicit metering(int partitions = 1) : shop({.handler = program(), .partitions = partitions}) {
+  explicit metering(int partitions = 1, const std::string& nodes = "{count = 1}")
+      : shop({.handler = program(), .nodes = nodes, .partitions = partitions}) {
     actor.guarantee = actor_guarantee::exactly_once;
   }
 

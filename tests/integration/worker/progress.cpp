@@ -98,6 +98,23 @@ CAF_TEST(a stop that waits for a hanging call does not halt the other instances)
   CAF_CHECK_EQUAL(windowed(cluster), 1);
 }
 
+CAF_TEST(such a stop does not halt the instances of other nodes either) {
+  for (int hanging = 0; hanging < 3; ++hanging) {
+    metering cluster{3, "{count = 1}, {roles = 'worker'}"};
+    cluster.place();
+    cluster.write("in", {{key_at(0, hanging), "hang"}});
+    cluster.advance(5s);
+    for (int restarts = 0; restarts < 3; ++restarts) {
+      cluster.place([](auto& actor) { ++actor.restart_epoch; });
+      cluster.advance(1s);
+      CAF_CHECK_EQUAL(std::ranges::count(cluster.instances("a"), instance_state::running,
+                                         [](const auto& one) { return one.state; }),
+                      3);
+      cluster.advance(4s);
+    }
+  }
+}
+
 CAF_TEST(a stopping instance fires no timer that an added partition may cancel) {
   for (const std::string timer : {"timer", "event"}) {
     metering cluster;
