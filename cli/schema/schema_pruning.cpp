@@ -45,9 +45,12 @@ result<std::set<std::string>> unused_subjects(const schema_client::registry_clie
   for (const auto& entry : file.schemas)
     for (const auto& reference : entry.references)
       keep(reference.subject);
+  auto declared_topics = plan.ownership.declared_by_others("topic");
   for (const auto& topic : file.topics)
+    declared_topics.insert(topic.name);
+  for (const auto& topic : declared_topics)
     for (const auto* suffix : {"-key", "-value"})
-      keep(topic.name + suffix);
+      keep(topic + suffix);
   while (!unvisited.empty() && !unused.empty()) {
     auto targets = referenced_subjects(registry, unvisited.back());
     if (!targets)

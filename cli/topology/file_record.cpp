@@ -7,6 +7,7 @@
 #include "runtime/metadata/topic_owner.hpp"
 
 #include <filesystem>
+#include <ranges>
 
 namespace troupe::command {
 
@@ -130,6 +131,35 @@ void explain_identity(const topology::file_ownership& ownership, const reconcile
                              true});
 }
 
+enum class ownership_age : std::uint8_t { any, current, retired };
+
+/// Finds the existing topics whose recorded owner is one of some actors.
+struct owned_topic_visitor {
+  admin_client& admin;
+  const topology::cluster_state& actual;
+
+  /// Both functions get the topic's declared entry. `is_wanted` saves the request for its owner.
+  result<void> visit(const std::set<std::string>& actors, ownership_age age,
+                     const std::function<bool(const std::string&)>& is_wanted,
+                     const std::function<void(const std::string&)>& take) const {
+    for (const auto& [actor, role] : std::views::cartesian_product(actors, metadata::topic_roles)) {
+      const auto topic = metadata::owned_topic(actor, role);
+      const auto entry = metadata::declared_entry("topic", topic);
+      if (!actual.topics.contains(topic) || !is_wanted(entry))
+        continue;
+      const auto configs = admin.describe_configs({admin_client::resource_type::topic, topic});
+      if (!configs)
+        return fail(configs.error().code, configs.error().detail);
+      const auto found = std::ranges::find(*configs, metadata::owner_key, &admin_client::config_entry::name);
+      const auto owner = found == configs->end() ? "" : found->value.value_or("");
+      const auto its_age = metadata::is_current_owner(owner) ? ownership_age::current : ownership_age::retired;
+      if (metadata::is_owner_of(owner, topic) && (age == ownership_age::any || age == its_age))
+        take(entry);
+    }
+    return {};
+  }
+};
+
 } // namespace
 
 result<topology::file_ownership> read_ownership(admin_client& admin, const config::topology& file,
@@ -156,26 +186,33 @@ result<topology::file_ownership> read_ownership(admin_client& admin, const confi
 
 result<void> claim_abandoned_topics(admin_client& admin, const config::topology& file,
                                     const topology::cluster_state& actual, topology::file_ownership& ownership) {
-  auto actors = ownership.dropped("actor");
-  for (const auto& entry : file.actors)
-    if (!entry.renamed_from.empty() && !ownership.owner().empty())
-      actors.insert(entry.renamed_from);
-  for (const auto& actor : actors)
-    for (const auto role : metadata::topic_roles) {
-      const auto topic = metadata::owned_topic(actor, role);
-      if (!actual.topics.contains(topic))
-        continue;
-      const auto configs = admin.describe_configs({admin_client::resource_type::topic, topic});
-      if (!configs)
-        return fail(configs.error().code, configs.error().detail);
-      auto names_actor = [&](const admin_client::config_entry& one) {
-        return one.name == metadata::owner_key && metadata::is_owner_of(one.value.value_or(""), topic);
-      };
-      const auto entry = metadata::declared_entry("topic", topic);
-      if (std::ranges::any_of(*configs, names_actor) && !ownership.has_other_file(entry))
-        ownership.add(entry, ownership.owner());
-    }
-  return {};
+  using metadata::declared_entry;
+  if (ownership.owner().empty())
+    return {};
+  auto leaving = ownership.dropped("actor");
+  std::set<std::string> renamed;
+  std::set<std::string> arriving;
+  const auto added = ownership.additions();
+  for (const auto& entry : file.actors) {
+    const auto& name = entry.definition.name;
+    if (added.contains(declared_entry("actor", name)))
+      arriving.insert(name);
+    if (entry.renamed_from.empty())
+      continue;
+    renamed.insert(entry.renamed_from);
+    if (!actual.actors.contains(name) && !ownership.has_other_file(declared_entry("actor", entry.renamed_from)))
+      leaving.insert(entry.renamed_from);
+  }
+  const auto is_free = [&](const std::string& entry) { return !ownership.has_other_file(entry); };
+  const auto claim = [&](const std::string& entry) { ownership.add(entry, ownership.owner()); };
+  const auto end_claims = [&](const std::string& entry) {
+    for (const auto& other : ownership.other_files(entry))
+      ownership.release(entry, std::string{metadata::file_owner_prefix} + other);
+  };
+  const owned_topic_visitor topics{admin, actual};
+  return topics.visit(leaving, ownership_age::any, is_free, claim)
+      .and_then([&] { return topics.visit(renamed, ownership_age::retired, is_free, claim); })
+      .and_then([&] { return topics.visit(arriving, ownership_age::current, std::not_fn(is_free), end_claims); });
 }
 
 void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps) {

@@ -12,7 +12,7 @@ result<topology::file_ownership> read_ownership(admin_client& admin, const confi
                                                 const reconcile_options& options, reconciliation& made);
 
 /// Makes the file an owner of the topics that belong to an actor which it has dropped or renamed. They can then be
-/// pruned even after that actor is gone.
+/// pruned even after that actor is gone. Such a claim ends when another file begins to declare the actor.
 result<void> claim_abandoned_topics(admin_client& admin, const config::topology& file,
                                     const topology::cluster_state& actual, topology::file_ownership& ownership);
 

@@ -6,7 +6,7 @@ import pathlib
 import node
 import process
 from commands import troupe
-from report import Cases, check, check_equal, main
+from report import Cases, check, check_contains, check_equal, main
 from schema_samples import MONEY, SchemaNode, order
 
 cases = Cases("schema_topology")
@@ -76,6 +76,16 @@ def pruning_keeps_what_is_in_use(broker):
     broker.run("apply", file, "--prune", code=1)
     broker.run("apply", file, "--prune", "--yes")
     check_equal(broker.run("schema", "list").out.split(), ["by-hand", "carts-value", "kept-base", "money"], "subjects")
+
+
+@cases.case
+def pruning_keeps_the_subject_of_another_files_topic(broker):
+    topic = '[[topic]]\nname = "shared"\n'
+    broker.file("money.avsc", MONEY)
+    broker.run("apply", broker.file("one.toml", topic + '[[schema]]\nsubject = "shared-value"\nfile = "money.avsc"\n'))
+    broker.run("apply", broker.file("two.toml", topic))
+    broker.run("apply", broker.file("one.toml", '[[topic]]\nname = "own"\n'), "--prune", "--yes")
+    check_contains(broker.run("schema", "list").out, "shared-value")
 
 
 @cases.case

@@ -324,6 +324,23 @@ def a_former_name_can_be_used_again():
 
 
 @cases.case
+def the_state_that_another_files_actor_has_left_is_not_pruned():
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
+        renamed = counter("new", more='renamed_from = "old"')
+        apply(broker, "one.toml", counter("old") + counter("moved", "parcels"))
+        broker.run("actor", "wait")
+        apply(broker, "one.toml", renamed + counter("moved", "parcels"), "--prune")
+        renamed += topics("parcels")
+        apply(broker, "one.toml", renamed)
+        apply(broker, "two.toml", counter("old", "pay") + counter("moved", "parcels"))
+        broker.run("actor", "wait")
+        apply(broker, "one.toml", renamed, "--prune")
+        for actor in ("old", "moved"):
+            broker.run("actor", "delete", actor, "--yes")
+        check_contains(apply(broker, "one.toml", renamed, "--prune").text, "No changes")
+
+
+@cases.case
 def an_interrupted_rename_is_continued():
     with secured(super_users="User:ANONYMOUS;User:native") as broker:
         apply(broker, "one.toml", counter("old"))
