@@ -257,6 +257,9 @@ result<replay_report> replay_jobs(admin_client& admin, const std::string& group,
     if (const auto found = admin.describe_topic(*topic->value); !found && found.error() == errc::not_found)
       return replay_report{};
   const auto name = group + "-replay";
+  if (const auto found = admin.describe_group(name); found && !found->protocol_type.empty())
+    return fail(errc::in_use, "the position of the replays belongs in group '" + name
+                                  + "', but consumers have used that: give them another group, and delete it");
   return send_letters(admin, {*topic->value, name, name, queue_replay{admin, group, *inputs}, records_max}, options);
 }
 

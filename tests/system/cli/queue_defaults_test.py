@@ -82,6 +82,16 @@ def a_group_with_the_name_of_a_deleted_one_starts_at_the_first_job(broker):
 
 
 @cases.case
+def a_replay_shares_no_offsets_with_a_consumer_group_of_its_name(broker):
+    work(broker, filled(broker, "post", "a"), REJECT)
+    broker.run("consume", "post-failed", "--group", "post-replay", "--from", "beginning", "--until-end")
+    check_contains(broker.refused("group", "replay", "post", "--yes"), "group 'post-replay'", "consumers")
+    broker.run("group", "delete", "post-replay")
+    broker.run("group", "replay", "post")
+    check_equal(work(broker, "post", "cat").out, "a", "the replayed job")
+
+
+@cases.case
 def a_queue_actor_does_not_replay_the_letters_of_a_deleted_one(broker):
     filled(broker, "large", "x" * 2000)
     broker.create_topic("small", configs={"max.message.bytes": "1000"})
