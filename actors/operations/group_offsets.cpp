@@ -1,8 +1,11 @@
 #include "actors/operations/group_offsets.hpp"
 
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <algorithm>
 
@@ -33,6 +36,18 @@ result<admin_requests::offsets_by_partition> target_offsets(admin_client& admin,
       at = at + std::min(shift->records, INT64_MAX - at.value());
   std::erase_if(topic->partitions, [&](const auto& one) { return !given.contains(one.partition); });
   return admin_requests::within_logs(admin, *topic, std::move(given));
+}
+
+/// What an actor has forwarded is forwarded again, or skipped, when its inputs move to another point. So its
+/// repartition topic moves to the end instead.
+bool moves_to_end(admin_client& admin, const offset_reset& request, const std::vector<std::string>& topics,
+                  const std::string& name) {
+  using enum metadata::topic_role;
+  if (!std::holds_alternative<admin_requests::start_point>(request.target) || topics.size() == 1
+      || name != metadata::owned_topic(request.group, repartition))
+    return false;
+  const auto standing = standing_of(admin, {.name = request.group}, repartition);
+  return standing && standing->is_actors();
 }
 
 } // namespace
@@ -71,6 +86,26 @@ discard_list offset_reset_plan::discards() const {
   if (skipped == 0)
     return {};
   return {"Group '" + group + "' skips " + counted(skipped, "record") + '.'};
+}
+
+result<void> check_offsets_are_separable(admin_client& admin, const std::string& group,
+                                         const std::vector<std::string>& topics) {
+  auto commits = fetch_group_commits(admin, group, false);
+  if (!commits)
+    return fail(std::move(commits));
+  for (const auto& [input, position] : *commits) {
+    const auto mark = worker::parse_input_mark(position.metadata).changelog;
+    if (!mark || mark->end == offset{0} || !std::ranges::contains(topics, input.topic))
+      continue;
+    auto of_instance = *commits;
+    std::erase_if(of_instance, [&](const auto& one) { return one.first.partition != input.partition; });
+    if (const auto is_former_input = mark->end < worker::marked_changelog_end(mark->topic, of_instance);
+        !is_former_input)
+      return fail(errc::invalid_request, "the state of actor '" + group + "' would get the records of topic '"
+                                             + input.topic + "' twice without these offsets: use `troupe actor reset "
+                                             + group + "`, or move them with `troupe group reset-offsets`");
+  }
+  return {};
 }
 
 result<void> delete_group(admin_client& admin, const std::string& group, bool is_dry_run) {
@@ -116,7 +151,10 @@ result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_re
                                             ? "there are no offsets to copy"
                                             : "the group has no committed offsets: specify topics with --topic");
   for (const auto& name : names) {
-    auto offsets = target_offsets(admin, request, name, given[name]);
+    auto wanted = request;
+    if (moves_to_end(admin, request, names, name))
+      wanted.target = admin_requests::start_point{admin_requests::start_point::kind::end};
+    auto offsets = target_offsets(admin, wanted, name, given[name]);
     if (!offsets)
       return fail(std::move(offsets));
     if (has_time && !has_time())

@@ -15,6 +15,10 @@ result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const 
 discard_list offset_discards(admin_client& admin, const std::string& group,
                              const std::vector<std::string>& topics = {});
 
+/// Refuses offsets that belong to the state of an actor. Without them, it would take the topic for a new input.
+result<void> check_offsets_are_separable(admin_client& admin, const std::string& group,
+                                         const std::vector<std::string>& topics);
+
 result<void> delete_group(admin_client& admin, const std::string& group, bool is_dry_run);
 
 struct offset_shift {

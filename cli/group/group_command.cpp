@@ -139,6 +139,8 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
 }
 
 result<void> delete_committed(admin_client& client, const std::string& group, const group_arguments& arguments) {
+  if (auto separable = operations::check_offsets_are_separable(client, group, arguments.topics); !separable)
+    return separable;
   return client.committed_offsets(group).and_then([&](const admin_client::topic_offsets& committed) -> result<void> {
     admin_client::partitions_by_topic partitions;
     for (const auto& topic : arguments.topics) {

@@ -21,15 +21,12 @@ bool has_same_definition(metadata::actor_definition one, const metadata::actor_d
 
 std::string unaligned_actor_text(const std::string& name) {
   return "actor '" + name + "' comes back paused, because the backup has no offsets that match its state: "
-         + "`troupe actor resume " + name + "` accepts that some inputs are missed or count twice, and "
-         + "`troupe actor reset " + name + "` starts again with empty stores";
+         + unmatched_offsets_advice(name);
 }
 
 std::string rereading_actor_text(const std::string& name, const std::string& topic) {
   return "actor '" + name + "' is paused afterwards, because it may have read topic '" + topic
-         + "' before that was deleted, and the backup does not show how far: `troupe actor resume " + name
-         + "` accepts that those records count twice, and `troupe actor reset " + name
-         + "` starts again with empty stores";
+         + "' before that was deleted, and the backup does not show how far: " + unmatched_offsets_advice(name);
 }
 
 class actor_planner {
@@ -186,6 +183,12 @@ private:
 };
 
 } // namespace
+
+std::string unmatched_offsets_advice(const std::string& actor) {
+  return "`troupe actor reset " + actor
+         + "` starts again with empty stores; to keep them, choose where it continues with `troupe group reset-offsets "
+         + actor + "`, and run `troupe actor resume " + actor + "`";
+}
 
 bool uses_arriving_topic(const metadata::actor_definition& actor, const restore_plan& plan) {
   const auto used = metadata::topics_used_by(actor);

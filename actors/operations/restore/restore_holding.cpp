@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/operations/restore/actor_planning.hpp"
 #include "actors/operations/restore/restore_inputs.hpp"
 #include "runtime/metadata/restore_holds.hpp"
 
@@ -134,9 +135,8 @@ result<void> abandon_restores(admin_client& admin, const abandonment_plan& plan)
 }
 
 std::string abandoned_actor_text(const std::string& actor) {
-  return "actor '" + actor + "' is paused, because its topics and offsets may be restored only in part: `troupe actor "
-         + "resume " + actor + "` accepts that some inputs are missed or count twice, and `troupe actor reset " + actor
-         + "` starts again with empty stores";
+  return "actor '" + actor + "' is paused, because its topics and offsets may be restored only in part: "
+         + unmatched_offsets_advice(actor);
 }
 
 } // namespace troupe::operations

@@ -57,9 +57,16 @@ bool adopt_promoted_changelog(const placed_settings& actor, const topic_id& chan
   const auto* topic = catalog ? catalog->image->find_topic(changelog) : nullptr;
   const auto* copy = topic != nullptr ? topic->find_partition(partition) : nullptr;
   if (copy == nullptr || copy->mirror->promoted_at == no_offset)
-    return false;
-  adopt_copied_changelog(commits, topic->mirror->source_topic, {changelog, copy->mirror->promoted_at});
-  return true;
+    return true;
+  const auto& source = topic->mirror->source_topic;
+  adopt_copied_changelog(commits, source, {changelog, copy->mirror->promoted_at});
+  const auto has_mark_of = [&](const topic_id& id) {
+    return std::ranges::any_of(commits, [&](const auto& commit) {
+      const auto mark = parse_input_mark(commit.second.metadata).changelog;
+      return mark && mark->topic == id;
+    });
+  };
+  return has_mark_of(changelog) || !has_mark_of(source);
 }
 
 } // namespace troupe::worker

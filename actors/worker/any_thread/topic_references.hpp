@@ -34,7 +34,8 @@ bool commits_refer_to(const client::offset_map& commits, const role_topic& topic
 bool has_forwarding_offset(const client::offset_map& commits, const role_topic& topic);
 
 /// If the changelog is a promoted mirror, the commits that the link has copied name the source's topic. Makes them name
-/// this one, as adopt_copied_changelog() allows. Returns whether it is such a mirror. A job has no metadata of links.
+/// this one, as adopt_copied_changelog() allows. False if that is not allowed, because state and offsets are of
+/// different moments. A job has no metadata of links.
 bool adopt_promoted_changelog(const placed_settings& actor, const topic_id& changelog, partition_id partition,
                               client::offset_map& commits);
 

@@ -182,7 +182,8 @@ private:
 
   void on_commit_fetched(client::offset_map found) {
     const auto has_commit = !found.empty();
-    has_copied_changelog_ = adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found);
+    if (!adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found))
+      return fail_without_state("was not copied up to the same commit as the offsets");
     offsets_.load(std::move(found), settings_.partitions, actor_.definition.incarnation);
     auto commit = offsets_.positions();
     for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
@@ -203,7 +204,7 @@ private:
     if (!actor_.has_changelog())
       return start_processing();
     if (has_lost_changelog(settings_.changelog, commit))
-      return fail_without_state();
+      return fail_without_state("was deleted");
     if (!has_commit && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
         && !settings_.deleted_changelog.is_zero()) {
       // Its commit was deleted with the changelog. The new one makes the loss outlive this process.
@@ -212,7 +213,7 @@ private:
       return ask<client::offsets_committed>(settings_.member, client::commit_offsets{commit},
                                             [this](const auto& outcome) {
                                               if (!failed("commit", outcome.what))
-                                                fail_without_state();
+                                                fail_without_state("was deleted");
                                             });
     }
     changelog_end_ = marked_changelog_end(settings_.changelog, commit);
@@ -250,9 +251,8 @@ private:
     settings_.history->status->update([is_lost](instance_status& status) { status.is_state_lost = is_lost; });
   }
 
-  void fail_without_state() {
+  void fail_without_state(const std::string& cause) {
     show_state_lost(true);
-    const auto* cause = has_copied_changelog_ ? "was not copied up to the same commit as the offsets" : "was deleted";
     fail_for_good(
         {errc::not_found, "the state is lost: topic '" + changelog_.topic + "' " + cause + "; " + reset_hint()});
   }
@@ -299,28 +299,17 @@ private:
       return fail_for_good(version.error());
     if (auto divided = check_stored_homes(settings_, state().stores); !divided)
       return quit(divided.error().detail);
-    using enum restore_progress::mismatch;
-    const auto mismatch =
-        actor_.definition.inputs.empty() ? none : restore_->compare(has_handler_state(state().stores));
-    // The offsets of a job expire, and a link can copy a changelog without them.
-    if (mismatch == no_offsets && (!actor_.node || has_copied_changelog_))
-      return check_input_is_new(self_, settings_, restore_->last_change().value_or(wall_instant{actor_.wall_ms()}),
-                                [this](const auto& checked) {
-                                  if (checked)
-                                    start_with_state();
-                                  else if (checked.error() == errc::not_found)
-                                    fail_for_good(checked.error());
-                                  else
-                                    quit(checked.error().detail);
-                                });
-    if (mismatch != none) {
-      auto text = std::string{mismatch == state_ahead ? "its state is newer than its committed offsets"
-                                                      : "it has state but no committed offsets"}
-                  + ", so inputs that it has handled may count twice; " + reset_hint();
-      spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
-      settings_.history->status->update([&](instance_status& status) { set_last_error(status, text); });
-    }
-    start_with_state();
+    const auto mismatch = restore_->compare(has_handler_state(state().stores));
+    if (actor_.definition.inputs.empty() || mismatch == restore_progress::mismatch::none)
+      return start_with_state();
+    check_input_is_new(self_, settings_, *restore_, [this](const auto& checked) {
+      if (checked)
+        start_with_state();
+      else if (checked.error() == errc::not_found)
+        fail_for_good(checked.error());
+      else
+        quit(checked.error().detail);
+    });
   }
 
   void start_with_state() {
@@ -646,7 +635,6 @@ private:
   client::consumer_actor input_reader_;
   instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
   offset changelog_end_{0};
-  bool has_copied_changelog_ = false; ///< by a cluster link
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
   bool is_frozen_ = false;

@@ -25,8 +25,8 @@ result<void> check_stored_homes(const instance_settings& instance, state_store& 
                                           + "if that lasts, run `troupe actor rescale " + name + "`");
 }
 
-void check_input_is_new(caf::event_based_actor* self, const instance_settings& instance, wall_instant changed,
-                        const std::function<void(const result<void>&)>& done) {
+void check_input_is_new(caf::event_based_actor* self, const instance_settings& instance,
+                        const restore_progress& restored, const std::function<void(const result<void>&)>& done) {
   const auto& actor = instance.actor->definition;
   auto find_first = [self, &instance, done](std::int64_t from_ms, const auto& then) {
     list_ends(self, *instance.actor->cluster, *instance.image(),
@@ -37,18 +37,25 @@ void check_input_is_new(caf::event_based_actor* self, const instance_settings& i
                     : done(fail(errc::busy, "cannot list the offsets of its inputs"));
               });
   };
-  const result<void> refusal =
-      fail(errc::not_found,
-           "its offsets have expired, were deleted or were not copied, so its state would get the same input twice; "
-           "choose where it continues with `troupe group reset-offsets "
-               + actor.name + " -t " + strings::join(actor.inputs, " -t ") + " --to WHERE`, or delete topic '"
-               + metadata::changelog_topic(actor.name) + "' to start again with empty stores");
+  const auto is_ahead = restored.compare(true) == restore_progress::mismatch::state_ahead;
+  const auto changed = restored.last_change().value_or(wall_instant{instance.actor->wall_ms()});
+  const auto needed_mark = is_ahead ? restored.last_offset() + 1 : offset{1};
+  const result<void> refusal = fail(
+      errc::not_found, std::string{is_ahead ? "its state is newer than its committed offsets"
+                                            : "its offsets have expired, were deleted or were not copied"}
+                           + ", so its state would get the same input twice; `troupe actor reset " + actor.name
+                           + "` starts again with empty stores; to keep them, stop or pause the actor and choose where "
+                             "it continues with `troupe group reset-offsets "
+                           + actor.name + " -t " + strings::join(actor.inputs, " -t ") + " --to WHERE`");
   list_commits(self, *instance.actor->cluster, actor.name, true, [=, &instance](result<client::offset_map> commits) {
     if (!commits)
       return done(fail(errc::busy, commits.error().message()));
     std::erase_if(*commits, [&](const auto& one) { return one.first.partition.value() != instance.number; });
-    if (const auto had_other_inputs = marked_changelog_end(instance.changelog, *commits) > offset{0}; had_other_inputs)
+    if (const auto had_other_inputs = marked_changelog_end(instance.changelog, *commits) >= needed_mark;
+        had_other_inputs)
       return done({});
+    if (is_ahead)
+      return done(refusal);
     find_first(0, [=](const partition_offsets& oldest) {
       find_first(changed.value() + 1,
                  [=](const partition_offsets& newer) { done(oldest == newer ? result<void>{} : refusal); });

@@ -140,7 +140,7 @@ CAF_TEST(a deleted changelog stops the actor until it is reset) {
   }
 }
 
-CAF_TEST(state that is newer than the offsets is reported) {
+CAF_TEST(state that is newer than the offsets stops the actor until they are chosen) {
   shop cluster;
   cluster.actor.guarantee = metadata::actor_guarantee::exactly_once;
   cluster.place();
@@ -154,9 +154,27 @@ CAF_TEST(state that is newer than the offsets is reported) {
     if (has_lost_offsets)
       CAF_REQUIRE(store_group_commits(cluster.admin, "a", older));
     cluster.place([](auto& actor) { actor.paused = false; });
-    CAF_REQUIRE(cluster.reaches(instance_state::running));
+    CAF_REQUIRE(cluster.reaches(has_lost_offsets ? instance_state::failed : instance_state::running));
     CAF_CHECK_EQUAL(cluster.instances("a").at(0).last_error.starts_with("its state is newer"), has_lost_offsets);
   }
+  pause(cluster);
+  CAF_REQUIRE(cluster.admin.commit_offsets("a", {{"in", {{partition_id{0}, offset{2}}}}}));
+  cluster.place([](auto& actor) { actor.paused = false; });
+  cluster.write("in", {{"x", ""}});
+  CAF_REQUIRE(cluster.commits(3));
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2", "x=3"}));
+}
+
+CAF_TEST(an actor keeps its state when it returns to an earlier input) {
+  shop cluster;
+  cluster.actor.guarantee = metadata::actor_guarantee::exactly_once;
+  for (const auto* topic : {"in", "dead", "in"}) {
+    cluster.write(topic, {{"x", ""}});
+    cluster.place([&](auto& actor) { actor.inputs = {topic}; });
+    cluster.advance(3s);
+  }
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2", "x=3"}));
+  CAF_CHECK_EQUAL(problems(cluster), "");
 }
 
 CAF_TEST(an actor without inputs notices a deleted changelog too) {

@@ -130,19 +130,6 @@ def a_link_carries_the_owners_through_a_failover():
 
 
 @cases.case
-def state_that_a_link_has_copied_without_its_offsets_counts_nothing_twice():
-    with started() as source, started() as target:
-        apply(source)
-        order(source)
-        link = Link(target, "standby").create(source, "orders,totals-.*", "--exclude-groups", "totals").catch_up()
-        link("failover", "--yes")
-        apply(target)
-        check_contains(target.refused("actor", "wait", deadline_s=90), "would get the same input twice")
-        target.run("actor", "reset", "totals", "--yes")
-        check_equal(order(target), 2, "the count after a reset")
-
-
-@cases.case
 def the_letters_of_an_actor_and_no_others_follow_it_across_a_link():
     def fail_once(broker, value):
         text = TOPOLOGY.replace("options", 'dead_letter_topic = "dead", options') % '{name = "dead"}'
