@@ -162,6 +162,8 @@ CAF_TEST(the counters of an actor do not fall when its instances move) {
 
 CAF_TEST(lost state and input have metrics) {
   monitoring::actor_metrics actors;
+  metadata::actor_table defined;
+  metadata::actor_table::editor{defined}.set("a", {{"type", "copy"}});
   actors.define(defined);
   actors.update({{.actor = "a", .instance = 0, .input_gaps = 2, .is_state_lost = true}});
   CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_state_lost"), "a/1");
