@@ -95,12 +95,7 @@ result<void> check_offsets_are_separable(admin_client& admin, const std::string&
     return fail(std::move(commits));
   for (const auto& [input, position] : *commits) {
     const auto mark = worker::parse_input_mark(position.metadata).changelog;
-    if (!mark || mark->end == offset{0} || !std::ranges::contains(topics, input.topic))
-      continue;
-    auto of_instance = *commits;
-    std::erase_if(of_instance, [&](const auto& one) { return one.first.partition != input.partition; });
-    if (const auto is_former_input = mark->end < worker::marked_changelog_end(mark->topic, of_instance);
-        !is_former_input)
+    if (mark && mark->end > offset{0} && std::ranges::contains(topics, input.topic))
       return fail(errc::invalid_request, "the state of actor '" + group + "' would get the records of topic '"
                                              + input.topic + "' twice without these offsets: use `troupe actor reset "
                                              + group + "`, or move them with `troupe group reset-offsets`");

@@ -184,6 +184,9 @@ private:
     const auto has_commit = !found.empty();
     if (!adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found))
       return fail_without_state("was not copied up to the same commit as the offsets");
+    // The instance commits all its partitions together, but an operator may have chosen the offsets of only some.
+    const auto is_own = [](const auto& one) { return parse_input_mark(one.second.metadata).changelog.has_value(); };
+    const auto has_all_offsets = found.size() == settings_.partitions.size() || std::ranges::any_of(found, is_own);
     offsets_.load(std::move(found), settings_.partitions, actor_.definition.incarnation);
     auto commit = offsets_.positions();
     for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
@@ -217,7 +220,7 @@ private:
                                             });
     }
     changelog_end_ = marked_changelog_end(settings_.changelog, commit);
-    restore_.emplace(has_commit ? std::optional{changelog_end_} : std::nullopt, actor_.is_exactly_once());
+    restore_.emplace(has_all_offsets ? std::optional{changelog_end_} : std::nullopt, actor_.is_exactly_once());
     settings_.history->status->set_state(instance_state::restoring);
     auto from = restorer_.open(settings_.standby.get());
     if (!from)

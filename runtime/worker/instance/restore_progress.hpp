@@ -11,11 +11,11 @@ class restore_progress {
 public:
   enum class mismatch : std::uint8_t {
     none,
-    no_offsets,  ///< there is state, but no commit
+    no_offsets,  ///< there is state, but some inputs have no offset
     state_ahead, ///< the changelog has committed records beyond the mark, as after a loss of offsets
   };
 
-  /// `marked_end` is where the changelog ended at the last commit; empty if there is no commit. It is 0 if an operator
+  /// `marked_end` is where the changelog ended at the last commit; empty if offsets are missing. It is 0 if an operator
   /// has chosen the offsets, which then match any state.
   restore_progress(std::optional<offset> marked_end, bool is_exactly_once)
       : marked_end_(marked_end), is_exactly_once_(is_exactly_once) {}

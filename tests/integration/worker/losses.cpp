@@ -237,6 +237,44 @@ CAF_TEST(a job without offsets does not apply its input twice) {
   }
 }
 
+CAF_TEST(each input of an actor with state needs an offset whatever its timestamps are) {
+  shop cluster;
+  cluster.actor.inputs = {"in", "dead"};
+  producer writer{cluster.client()};
+  const auto ahead_ms = cluster.client().access().clock->wall().value() + 600'000;
+  for (const auto& topic : cluster.actor.inputs)
+    writer.send(topic, {.key = "x", .value = "", .timestamp = ahead_ms});
+  cluster.place();
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.contents("out").size() == 2; }));
+  pause(cluster);
+  CAF_REQUIRE(cluster.admin.delete_group("a"));
+  for (const auto& topic : lines{"in", "dead"}) {
+    cluster.place([](auto& actor) { actor.paused = false; });
+    CAF_REQUIRE(cluster.reaches(instance_state::failed) && cluster.reports("-t " + topic));
+    pause(cluster);
+    CAF_REQUIRE(cluster.admin.commit_offsets("a", {{topic, {{partition_id{0}, offset{1}}}}}));
+  }
+  cluster.place([](auto& actor) { actor.paused = false; });
+  cluster.write("in", {{"x", ""}});
+  CAF_REQUIRE(cluster.commits(2));
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2", "x=3"}));
+}
+
+CAF_TEST(an actor keeps its state when its input is created again) {
+  shop cluster;
+  cluster.place();
+  cluster.write("in", {{"x", ""}, {"x", ""}});
+  CAF_REQUIRE(cluster.commits(2));
+  pause(cluster);
+  CAF_REQUIRE(cluster.admin.delete_topic("in"));
+  cluster.advance(1s);
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "in", .partitions = 1}));
+  cluster.write("in", {{"x", ""}});
+  cluster.place([](auto& actor) { actor.paused = false; });
+  CAF_REQUIRE(cluster.commits(1));
+  CAF_CHECK_EQUAL(cluster.contents("out").back(), "x=3");
+}
+
 CAF_TEST(a job keeps its state when it gets another input) {
   shop cluster;
   for (const auto* topic : {"in", "dead"})
