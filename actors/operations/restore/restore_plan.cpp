@@ -47,7 +47,7 @@ public:
       auto keeps_epoch = at == one.at && at > stored.start && one.epoch <= stored.last_epoch;
       group.offsets[{topic->name, partition_id{input.partition}}] = {
           at, keeps_epoch ? one.epoch : no_leader_epoch,
-          is_orphaned ? "" : worker::with_lanes_up_to(one.metadata, stored.end)};
+          is_orphaned ? "" : worker::with_lanes_up_to(with_restored_end(name, state, one.metadata), stored.end)};
     }
     for (const auto& [input, start] : saved.share_starts)
       if (const auto* known = image.find_topic(input.topic))
@@ -79,6 +79,19 @@ public:
   }
 
 private:
+  /// A changelog stays longer than its commit says if it has counted only inputs that the backup lacks. The actor would
+  /// take that for a loss of offsets, so its commit gets the changelog's end.
+  std::string with_restored_end(const std::string& group, const std::optional<state_position>& state,
+                                const std::string& metadata) const {
+    if (!state || state->end == offset{0} || source_.unaligned.contains(group))
+      return metadata;
+    const auto* changelog = find(state->changelog, static_cast<std::int32_t>(state->partition));
+    if (changelog == nullptr)
+      return metadata;
+    const auto end = std::max(state->end, changelog->partitions[state->partition].state.end);
+    return worker::with_changelog(metadata, {changelog->source_id, end});
+  }
+
   /// An actor that is newer than the snapshot refuses to continue at these offsets without its state.
   void note_unknown_state(const std::string& name, const group_plan& group) {
     auto has_unknown_mark = [this](const auto& one) {

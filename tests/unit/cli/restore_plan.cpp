@@ -258,6 +258,14 @@ CAF_TEST(one topic needs the schemas only if it uses them) {
   CAF_CHECK(!plan().blockers.empty());
 }
 
+CAF_TEST(the commit of state that has counted only lost inputs gets the end of that state) {
+  add_actor();
+  commit_actor(100, 20);
+  const auto made = plan();
+  CAF_CHECK(!made.actors.at(0).is_paused_by_restore);
+  CAF_CHECK_EQUAL(offset_in(made, "counter", "orders").metadata, mark(40));
+}
+
 CAF_TEST(an actor whose offsets are from before its reset comes back paused) {
   add_actor();
   auto old = worker::with_changelog("", {topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20}});
