@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
@@ -121,6 +122,16 @@ result<void> check_may_see_replays(admin_client& admin, const metadata::actor_de
                             "which may hold replayed letters of the actor");
 }
 
+/// The link that still copies the topic; empty if none does, or if the user may not see the links.
+result<std::string> read_mirroring_link(admin_client& admin, const std::string& topic) {
+  return or_empty_list(admin_requests::describe_links(admin, {{}, std::vector{topic}})).transform([](const auto& all) {
+    for (const auto& one : all.topics)
+      if (static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted)
+        return one.link;
+    return std::string{};
+  });
+}
+
 /// Sets `claimant` as in topic_standing.
 result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::actor_definition& actor,
                                          const worker::role_topic& topic, std::string& claimant) {
@@ -130,8 +141,11 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
   auto is_recorded = has_recorded_owner(admin, topic.name);
   if (!is_recorded)
     return fail(std::move(is_recorded));
-  if (is_recorded->value_or(false))
-    return kind::owned;
+  if (is_recorded->value_or(false)) // a mirror has the owner of its source, which is an actor of another cluster
+    return read_mirroring_link(admin, topic.name).transform([&](const std::string& link) {
+      claimant = link.empty() ? "" : "link " + link;
+      return link.empty() ? kind::owned : kind::foreign;
+    });
   auto commits = fetch_group_commits(admin, actor.name, false);
   if (!commits)
     return fail(std::move(commits));

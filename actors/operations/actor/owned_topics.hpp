@@ -19,7 +19,7 @@ struct topic_standing {
 
   kind is = kind::missing;
   application_support::optional_topic topic{};
-  std::string claimant{}; ///< of a foreign topic that has never had a record: "actor NAME" or "file NAME"
+  std::string claimant{}; ///< of a mirror or an unwritten foreign topic: "link NAME", "actor NAME" or "file NAME"
 
   /// Only then may a command empty or delete it.
   bool is_actors() const { return is == kind::owned; }

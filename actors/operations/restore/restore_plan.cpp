@@ -129,11 +129,30 @@ private:
   std::vector<std::string> lowered_; ///< of the current group
 };
 
+/// Whether the target's actor only shares its name with one of another cluster, from which single topics are restored.
+/// With that one's offsets, it would skip records whose outputs it has never written.
+bool is_namesake(const restore_target& target, const restore_plan& plan, const std::string& name) {
+  const auto& image = *plan.snapshot.image;
+  const auto* configs = image.actors().find(name);
+  if (plan.choices.is_whole_cluster() || target.cluster_id == image.cluster_id())
+    return false;
+  if (configs == nullptr || !target.actors.contains(name))
+    return false;
+  const auto stored = metadata::parse_actor(name, *configs);
+  const auto& own = target.actors.at(name);
+  return stored && (stored->type != own.type || stored->outputs != own.outputs);
+}
+
 /// False if some offsets are unreadable.
-bool plan_group_offsets(const restore_source& source, restore_plan& plan) {
+bool plan_group_offsets(const restore_source& source, const std::optional<restore_target>& target, restore_plan& plan) {
   group_planner planner{source, plan};
   for (const auto& [name, saved] : source.groups)
-    planner.add(name, saved);
+    if (target && is_namesake(*target, plan, name))
+      plan.notes.push_back(
+          "actor '" + name
+          + "' keeps its own offsets, because the backup's actor of that name has another type or other outputs");
+    else
+      planner.add(name, saved);
   planner.add_notes();
   auto topic = source.stored.topics.find(std::string{metadata::offsets_topic_name});
   auto is_complete = true;
@@ -245,7 +264,7 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   plan_restored_schemas(source, target, plan);
   if (target)
     plan_held_topics(*target, plan);
-  auto has_all_offsets = plan_group_offsets(source, plan);
+  auto has_all_offsets = plan_group_offsets(source, target, plan);
   plan_restored_acls(target, plan);
   if (choices.is_whole_cluster()) {
     plan.broker_configs = plan.snapshot.image->broker_configs(metadata::every_broker);

@@ -130,6 +130,22 @@ def a_link_carries_the_owners_through_a_failover():
 
 
 @cases.case
+def an_actor_leaves_the_mirrored_state_of_its_namesake_alone():
+    with started() as source, started() as target:
+        apply(source)
+        order(source)
+        (file := target.folder / "own.toml").write_text(
+            'topic = [{name = "own"}, {name = "copies"}]\n'
+            'actor = [{name = "totals", type = "copy", inputs = ["own"], outputs = ["copies"]}]'
+        )
+        target.run("apply", file)
+        Link(target, "standby").create(source, "totals-.*").catch_up()
+        check_contains(target.run("actor", "reset", "totals", "--yes").err, "'totals-changelog' is left alone")
+        target.run("actor", "delete", "totals", "--delete-state", "--yes")
+        check_equal(target.values("totals-changelog"), source.values("totals-changelog"), "the mirror")
+
+
+@cases.case
 def the_letters_of_an_actor_and_no_others_follow_it_across_a_link():
     def fail_once(broker, value):
         text = TOPOLOGY.replace("options", 'dead_letter_topic = "dead", options') % '{name = "dead"}'

@@ -266,6 +266,16 @@ CAF_TEST(the commit of state that has counted only lost inputs gets the end of t
   CAF_CHECK_EQUAL(offset_in(made, "counter", "orders").metadata, mark(40));
 }
 
+CAF_TEST(a single topic brings no offsets to an actor that only has the same name) {
+  add_actor();
+  replay({record_of("counter", {"orders", 0}, 50)});
+  choices.topics = {"orders"};
+  target.actors["counter"] = {.name = "counter", .type = "count", .inputs = {"orders"}};
+  CAF_CHECK(plan().groups.contains("counter"));
+  target.actors["counter"].outputs = {"elsewhere"};
+  CAF_CHECK(!plan().groups.contains("counter") && mentions(plan().notes, "keeps its own offsets"));
+}
+
 CAF_TEST(an actor whose offsets are from before its reset comes back paused) {
   add_actor();
   auto old = worker::with_changelog("", {topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20}});
