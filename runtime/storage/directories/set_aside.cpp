@@ -99,13 +99,28 @@ struct aside_writer {
   }
 };
 
-aside_entry read_aside(file_system& fs, const std::string& path, timestamp_ms time) {
-  aside_entry entry{path, time, aside_reason(fs, path).value_or("")};
-  const auto refill = read_file(fs, path + "/refill", limits::kib);
-  for (const auto& partition : list_partitions(fs, path).value_or(std::vector<topic_partition>{})) {
+/// Parts of an entry are missing while it is written or deleted.
+template <class T>
+result<T> empty_if_missing(result<T> read) {
+  return !read && read.error() == errc::not_found ? result<T>{T{}} : std::move(read);
+}
+
+/// Fails after any other error, because the old log of a refill would then look like an entry that may expire.
+result<aside_entry> read_aside(file_system& fs, const std::string& path, timestamp_ms time) {
+  auto reason = empty_if_missing(aside_reason(fs, path));
+  if (!reason)
+    return fail(std::move(reason));
+  auto refill = empty_if_missing(read_file(fs, path + "/refill", limits::kib));
+  if (!refill)
+    return fail(std::move(refill));
+  auto partitions = empty_if_missing(list_partitions(fs, path));
+  if (!partitions)
+    return fail(std::move(partitions));
+  aside_entry entry{path, time, std::move(*reason)};
+  for (const auto& partition : *partitions) {
     for (auto name : list_segments(fs, path, partition).value_or(std::vector<segment_name>{}))
       entry.size_bytes += file_size_of(fs, segment_path(path, partition, name));
-    if (const auto epoch = strings::to_number<std::int32_t>(refill.value_or("")))
+    if (const auto epoch = strings::to_number<std::int32_t>(*refill))
       entry.refill = {partition, leader_epoch{*epoch}};
   }
   return entry;
@@ -151,10 +166,14 @@ result<std::vector<aside_entry>> list_aside(file_system& fs, const std::string& 
   for (const auto& name : names.value_or(std::vector<std::string>{})) {
     auto path = aside_folder(directory) + '/' + name;
     auto read = std::ranges::lower_bound(known, path, {}, &aside_entry::path);
-    if (read != known.end() && read->path == path && !read->reason.empty())
+    if (read != known.end() && read->path == path && !read->reason.empty()) {
       entries.push_back(*read);
-    else if (auto time = strings::to_number<std::int64_t>(name.substr(0, name.find('-'))))
-      entries.push_back(read_aside(fs, path, timestamp_ms{*time}));
+    } else if (auto time = strings::to_number<std::int64_t>(name.substr(0, name.find('-')))) {
+      auto entry = read_aside(fs, path, timestamp_ms{*time});
+      if (!entry)
+        return fail(std::move(entry));
+      entries.push_back(std::move(*entry));
+    }
   }
   return entries;
 }

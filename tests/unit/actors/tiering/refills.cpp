@@ -4,6 +4,7 @@
 
 #include "actors/operations/refill.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
+#include "runtime/storage/segment/segment_files.hpp"
 #include "tests/unit/actors/whole_nodes.hpp"
 
 using namespace troupe;
@@ -114,3 +115,16 @@ CAF_TEST(a log that cannot be set aside stays in place) {
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(a failed read does not make the old log of a refill an entry that expires) {
+  const std::string entry = "data/set-aside/1000-1";
+  for (std::uint64_t operation = 0; operation < 20; ++operation) {
+    simulated_file_system disk;
+    CAF_REQUIRE(disk.make_directories(storage::partition_directory(entry, {topic_id{{1}}, partition_id{0}})));
+    CAF_REQUIRE(storage::write_file_atomically(disk, entry + "/refill", "3"));
+    CAF_REQUIRE(storage::write_file_atomically(disk, entry + "/reason", "the replica is being refilled"));
+    disk.fail_after(operation, errc::io_error);
+    const auto listed = storage::list_aside(disk, "data");
+    CAF_CHECK(listed ? listed->at(0).refill.has_value() : listed.error() == errc::io_error);
+  }
+}
