@@ -144,8 +144,18 @@ class GroupMember(Client):
         check_equal([m.error() for m in messages if m.error()], [], "consumer errors")
         if messages:
             self.seen += [(m.partition(), m.offset()) for m in messages]
-            check_equal([p.error for p in self.consumer.commit(asynchronous=False) if p.error], [], "commit errors")
+            process.wait_until(self.commit, 30, "a coordinator that has loaded its groups")
         return len(messages)
+
+    def commit(self):
+        """librdkafka retries only a few times while a new coordinator loads, which a busy machine can outlast."""
+        try:
+            check_equal([p.error for p in self.consumer.commit(asynchronous=False) if p.error], [], "commit errors")
+        except KafkaException as failure:
+            if failure.args[0].code() != KafkaError.COORDINATOR_LOAD_IN_PROGRESS:
+                raise
+            return False
+        return True
 
 
 class Workload:
