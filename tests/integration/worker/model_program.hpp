@@ -38,6 +38,7 @@ struct surroundings {
   std::int64_t failing_ask = 0;                             ///< it would succeed if it were handled again later
   std::map<std::int64_t, std::set<std::string>> call_ids{}; ///< that the service has seen, by instruction
   std::set<std::string> failed_events{};                    ///< of the fragile key
+  std::set<std::string> waiting_events{}; ///< those that wait for a retry, and hold up the key's later events
 
   bool has_failed(std::string_view key, const std::string& line) const {
     return key == fragile_key && failed_events.contains(line);
@@ -64,6 +65,8 @@ struct subject {
       digest = chained(digest, what.id);
       in.send("out", input.key(), "record " + encoded(what.id) + " " + encoded(digest));
     }
+    if (what.verb == "cancel" && input.key() == fragile_key && !world.waiting_events.empty())
+      world.failed_events.insert("timer " + encoded(what.number)); // if it is due, it waits behind those
     in.reply(digest);
     carry_out(what, input, in);
   }
@@ -109,8 +112,12 @@ private:
     in.send("out", key, line);
     if (key == fragile_key && world.trouble >= outage::events_wait)
       world.failed_events.insert(line);
-    if (key == fragile_key && world.trouble == outage::events_wait)
+    if (key == fragile_key && world.trouble == outage::events_wait) {
+      world.waiting_events.insert(line);
       throw retry_later{"the service is down"};
+    }
+    if (key == fragile_key)
+      world.waiting_events.erase(line);
     if (key == fragile_key && world.trouble == outage::events_fail)
       throw std::runtime_error{"the service is down"};
   }
