@@ -15,7 +15,7 @@ add_library(troupe::troupe ALIAS troupe_rooms)
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(troupe-programs)
   troupe_fast_linker_option(linker_option)
-  target_link_options(troupe_rooms INTERFACE $<BUILD_INTERFACE:${linker_option}>)
+  target_link_options(troupe_rooms INTERFACE "$<BUILD_INTERFACE:${linker_option}>")
 endif()
 install(TARGETS troupe_rooms EXPORT troupe)
 

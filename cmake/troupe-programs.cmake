@@ -4,7 +4,7 @@ include(CheckLinkerFlag)
 
 option(TROUPE_FAST_LINKER "Link programs that use Troupe with mold or gold, unless the project names a linker" ON)
 
-# The option that selects a faster linker than the default one, or nothing.
+# The options that select a faster linker than the default one, or nothing.
 function(troupe_fast_linker_option result)
   set(${result} "" PARENT_SCOPE)
   get_directory_property(options DIRECTORY ${CMAKE_SOURCE_DIR} LINK_OPTIONS)
@@ -16,7 +16,13 @@ function(troupe_fast_linker_option result)
   foreach(linker mold gold)
     check_linker_flag(CXX -fuse-ld=${linker} TROUPE_LINKS_WITH_${linker})
     if(TROUPE_LINKS_WITH_${linker})
-      set(${result} -fuse-ld=${linker} PARENT_SCOPE)
+      set(chosen -fuse-ld=${linker})
+      # Shared libraries need members of std::string, which Troupe's archives have too. Unless libstdc++ comes first,
+      # mold takes them from there, and so links the whole broker into every program.
+      if(linker STREQUAL "mold" AND NOT flags MATCHES "-static|-stdlib")
+        list(APPEND chosen -lstdc++)
+      endif()
+      set(${result} ${chosen} PARENT_SCOPE)
       return()
     endif()
   endforeach()
