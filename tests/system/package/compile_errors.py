@@ -13,6 +13,7 @@ from report import check, check_contains, check_equal
 
 PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(mistakes LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 find_package(troupe REQUIRED)
 add_executable(mistakes main.cpp)
 target_compile_options(mistakes PRIVATE -Wall -Wextra)
