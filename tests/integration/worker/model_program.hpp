@@ -39,6 +39,19 @@ struct surroundings {
   std::map<std::int64_t, std::set<std::string>> call_ids{}; ///< that the service has seen, by instruction
   std::set<std::string> failed_events{};                    ///< of the fragile key
   std::set<std::string> waiting_events{}; ///< those that wait for a retry, and hold up the key's later events
+  std::set<std::string> open_timers{};    ///< of the fragile key
+
+  /// Of the fragile key. A timer that is due may still wait behind a retry when a record cancels or deletes it.
+  void note_record(const std::string& verb, std::int64_t id) {
+    if (verb.ends_with("timer"))
+      open_timers.insert("timer " + encoded(id));
+    if ((verb == "cancel" || verb == "delete") && !waiting_events.empty())
+      failed_events.insert_range(open_timers);
+    if (verb == "delete") {
+      open_timers.clear();
+      waiting_events.clear();
+    }
+  }
 
   bool has_failed(std::string_view key, const std::string& line) const {
     return key == fragile_key && failed_events.contains(line);
@@ -65,8 +78,8 @@ struct subject {
       digest = chained(digest, what.id);
       in.send("out", input.key(), "record " + encoded(what.id) + " " + encoded(digest));
     }
-    if (what.verb == "cancel" && input.key() == fragile_key && !world.waiting_events.empty())
-      world.failed_events.insert("timer " + encoded(what.number)); // if it is due, it waits behind those
+    if (input.key() == fragile_key)
+      world.note_record(what.verb, what.id);
     in.reply(digest);
     carry_out(what, input, in);
   }
@@ -116,8 +129,10 @@ private:
       world.waiting_events.insert(line);
       throw retry_later{"the service is down"};
     }
-    if (key == fragile_key)
+    if (key == fragile_key) {
       world.waiting_events.erase(line);
+      world.open_timers.erase(line);
+    }
     if (key == fragile_key && world.trouble == outage::events_fail)
       throw std::runtime_error{"the service is down"};
   }
