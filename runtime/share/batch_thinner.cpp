@@ -68,7 +68,8 @@ struct batch_thinner::indexed_batch {
 std::optional<bytes> batch_thinner::thin(const record::batch_view& batch, std::span<const acquired_range> acquired) {
   auto source = kept_;
   if (!source || source->header != indexed_batch::header_of(batch)) {
-    source = kept_ = nullptr;
+    source.reset();
+    clear(); // returns its allowance before the next batch needs it
     const auto opened = std::make_shared<indexed_batch>();
     if (!opened->read(batch))
       return std::nullopt;
