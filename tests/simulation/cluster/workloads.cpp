@@ -71,10 +71,17 @@ workloads::workloads(driver& runs, site& at, bool has_restored_actor)
   add(make_committed_reader(site_.parts(), transactions_, std::nullopt, site_.draw_seed()));
 }
 
+void workloads::take_turn() {
+  driver_.turn();
+  if (site_.store_checks && site_.store_checks->objects().has_late_head()
+      && site_.image().store_ownership().is_detached())
+    check_listed_losses(driver_, site_, attach_tiers(driver_, site_, operations::kept_history::disks).plan);
+}
+
 void workloads::settle(const char* what, std::int64_t limit_ms) {
   auto begin_ms = stage_.clock.ms();
   for (std::uint64_t turns = 1; !report_.failed(); ++turns) {
-    driver_.turn();
+    take_turn();
     if (turns % 64 == 0 && site_.is_at_rest()
         && !(plan_.standalone && stage_.jobs.has_job())) // acks=0 writes may be in flight
       return;
@@ -107,17 +114,17 @@ void workloads::recover() {
 }
 
 void workloads::settle_store() {
-  auto take_turn = [this] { driver_.turn(); };
-  site_.store_checks->await_uploads(settle_max_ms, take_turn);
+  const auto turn = [this] { take_turn(); };
+  site_.store_checks->await_uploads(settle_max_ms, turn);
   if (!report_.failed()) {
     write_everywhere();
     settle("a write to every partition", settle_max_ms);
-    site_.store_checks->await_uploads(plan_.nodes.front().remote_upload_interval_ms + upload_max_ms, take_turn);
+    site_.store_checks->await_uploads(plan_.nodes.front().remote_upload_interval_ms + upload_max_ms, turn);
   }
   std::function<void()> clean;
   if (driver_.draw(2) == 0 || site_.has_had_clone || lends_to_another_history(site_.image()))
     clean = [this] { driver_.await("`tier clean`", [this] { return clean_tiers(driver_, site_); }); };
-  site_.store_checks->await_cleanup(take_turn, clean);
+  site_.store_checks->await_cleanup(turn, clean);
 }
 
 void workloads::audit() {

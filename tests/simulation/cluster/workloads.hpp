@@ -19,6 +19,8 @@ public:
 
 private:
   void add(std::unique_ptr<client> one) { site_.clients.push_back(std::move(one)); }
+  /// One turn of the healed cluster. If a late upload of its predecessor has detached it, the operator attaches it.
+  void take_turn();
   /// Turns until all clients are through, and the cluster is whole. It must not take for ever.
   void settle(const char* what, std::int64_t limit_ms);
   void write_everywhere();

@@ -123,6 +123,8 @@ void disaster_course::settle(site& next, census left, const metadata::metadata_i
   for (const auto& plan : chosen.plans)
     check_listed_losses(driver_, next, plan);
   await_service(driver_, next);
+  if (kind_ == disaster::older_node && has_store(next)) // its metadata may lack a deletion that the logs have made
+    close_tier_gaps(driver_, next);
 }
 
 // One voter is left, as it was or as an older copy. Each node that does not vote is left or not.

@@ -184,6 +184,7 @@ void store_checker::before_put(const std::string& key, const bytes& content) {
   if (auto name = tier::head_name_of(folder, key);
       name && !writers_.contains(name->writer) && !tier::is_own(partitions_[folder].committed, *name)) {
     inherited_.insert(key); // a late put of the cluster that a disaster has ended
+    has_late_head_ = true;
     return;
   }
   if (!is_own(key) || !tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
@@ -232,7 +233,9 @@ std::string store_checker::holder_of(const std::string& key) const {
   for (const auto& [name, content] : objects_)
     if (!is_deleted(key) && is_deleted(name) && tier::head_name_of(partition_folder_of(name), name))
       if (const auto state = tier::decode_head(content.view());
-          state && references_of(objects_, *state, true).value_or(references{}).keys.contains(key))
+          state
+          && std::ranges::contains(references_of(objects_, *state, true).value_or(references{}).keys,
+                                   partition_folder_of(key), partition_folder_of))
         return name;
   return key;
 }

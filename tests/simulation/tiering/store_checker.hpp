@@ -45,7 +45,9 @@ public:
   /// By folder.
   std::map<std::string, offset> committed_starts() const;
   bool is_deleted(const std::string& key) const;
-  /// The head of a deleted copy that leads to this object of another topic, or else the object itself.
+  /// Whether a head of the cluster that a disaster has ended arrived after inherit().
+  bool has_late_head() const { return has_late_head_; }
+  /// The head of a deleted copy that borrows from this object's folder, or else the object itself.
   std::string holder_of(const std::string& key) const;
   /// Whether the current leader wrote it for a commit that it can still make.
   bool may_be_committed(const std::string& key) const;
@@ -75,6 +77,7 @@ private:
   const bucket_objects& objects_;
   std::string cluster_id_;
   std::set<std::string> inherited_;
+  bool has_late_head_ = false;
   std::set<metadata::writer_token> writers_;                             ///< that this cluster has had
   std::map<std::string, partition_objects> partitions_;                  ///< by folder
   std::map<std::string, std::set<std::string>> copies_;                  ///< what each passing copy is owed, by folder
