@@ -20,6 +20,10 @@ void rescale_gate::load(const client::offset_map& commits) {
       limit = std::max(limit, offset{cut});
       stages_[stage][input] = limit;
     }
+  // An input that was added since the rescale waits for all stages, as one without a backlog does.
+  for (auto& [stage, cuts] : stages_)
+    for (const auto& [input, position] : commits)
+      cuts.try_emplace(input, position.next);
   if (!stages_.empty())
     begin_stage();
 }

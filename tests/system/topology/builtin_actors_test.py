@@ -5,6 +5,7 @@ import decimal
 import json
 import pathlib
 import random
+import re
 import statistics
 import time
 
@@ -66,6 +67,34 @@ def grouped(items, key):
     for item in items:
         groups[key(item)].append(item)
     return groups
+
+
+@cases.case
+def an_input_that_is_added_during_a_rescale_is_counted():
+    def deploy(inputs, partitions):
+        topics = "".join(f"[[topic]]\nname = '{name}'\npartitions = {partitions}\n" for name in inputs)
+        path = site.folder / "counter.toml"
+        path.write_text(f"{topics}[[actor]]\nname = 'counter'\ntype = 'aggregate'\ninputs = {json.dumps(inputs)}\n")
+        site.run("apply", path, deadline_s=180)
+
+    def write(topic):
+        site.produce(topic, [f"k{n}:{{}}" for n in range(20)], "-k", ":")
+
+    def total():
+        return sum(map(int, re.findall(r'"count":(\d+)', site.run("actor", "get", "counter", code=None).out)))
+
+    with new_node() as site:
+        deploy(["a"], 2)
+        write("a")
+        expect(total, 20, "the first records")
+        site.run("actor", "pause", "counter")
+        write("a")
+        deploy(["a"], 5)
+        deploy(["a", "b"], 5)
+        write("b")
+        site.run("actor", "resume", "counter")
+        write("a")
+        expect(total, 80, "all records")
 
 
 @cases.case
