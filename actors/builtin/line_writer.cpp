@@ -1,5 +1,7 @@
 #include "actors/builtin/line_writer.hpp"
 
+#include <troupe/handler.hpp>
+
 #include <utility>
 
 #include <fcntl.h>
@@ -12,7 +14,22 @@ namespace {
 
 constexpr std::size_t line_buffer_max_bytes = 1 << 20;
 
+/// Exists while a writer may truncate the file, and so outlasts that writer's lock.
+std::string marker_of_claim(const file_location& location) { return ".troupe-claimed-" + location.name(); }
+
 } // namespace
+
+bool create_marker(const file_location& location, const std::string& name) {
+  try {
+    if (!location.open(name, O_RDONLY)) {
+      const auto marker = location.open(name, O_RDONLY | O_CREAT).value();
+      marker.check(::fsync(location.directory().descriptor()), "sync the directory of");
+    }
+    return true;
+  } catch (const std::system_error&) {
+    return false;
+  }
+}
 
 line_writer::line_writer(file_location location) : location_(std::move(location)), file_(open()) {}
 
@@ -31,6 +48,7 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
                                "and put {partition} in it "
                                "or set placement = \"singleton\""};
   committed_ = committed;
+  create_marker(location_, marker_of_claim(location_));
   if (auto end = committed(file_.status().st_ino); end && file_.matches(*end))
     return file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
   if (file_.status().st_size == 0 || unknown == unknown_content::keep)
@@ -45,6 +63,20 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
   claim(committed);
 }
 
+void line_writer::end_claim() const {
+  const auto marker = marker_of_claim(location_);
+  if (location_.open(marker, O_RDONLY))
+    file_.check(::unlinkat(location_.directory().descriptor(), marker.c_str(), 0), "end the claim on");
+}
+
+void line_writer::require_unclaimed() const {
+  const auto marker = marker_of_claim(location_);
+  if (location_.open(marker, O_RDONLY))
+    throw outage{file_.path() + " belongs to a file_sink with exactly-once, which would truncate this actor's lines: "
+                 + "give this actor another path. If that actor no longer uses the file, delete " + marker
+                 + " beside it"};
+}
+
 void line_writer::follow_path() {
   // For a moment during a deploy, the path may name no directory at all.
   const auto has_moved = !location_.is_current() && is_directory(location_.written_directory());
@@ -56,6 +88,8 @@ void line_writer::follow_path() {
   } else if (!committed_) {
     file_ = open();
   }
+  if (!committed_)
+    require_unclaimed();
 }
 
 void line_writer::add(std::string_view line) {

@@ -14,6 +14,10 @@ enum class unknown_content : std::uint8_t {
   keep,
 };
 
+/// Creates an empty file beside `location`. False if the directory takes no new files, as when only the file itself is
+/// writable.
+bool create_marker(const file_location& location, const std::string& name);
+
 class line_writer {
 public:
   /// Creates the file. It may be shared with other writers and rotated, unless claim() is called.
@@ -23,6 +27,10 @@ public:
   /// `committed` is kept, for the file in another directory to which the path may lead later.
   void claim(const std::function<std::optional<file_mark>(std::uint64_t inode)>& committed,
              unknown_content unknown = unknown_content::set_aside);
+  /// For the actor that has claimed the file before, and now only appends.
+  void end_claim() const;
+  /// Throws outage if a writer has claimed the file, even one that is not running.
+  void require_unclaimed() const;
   /// The path to which a claim has renamed a file since the last call.
   std::optional<std::string> take_old_name() { return std::exchange(old_name_, {}); }
   file_mark end() const { return file_.mark(file_.status().st_size); }

@@ -3,7 +3,6 @@
 #include "actors/worker/handler/wrong_node.hpp"
 
 #include <fcntl.h>
-#include <unistd.h>
 
 namespace troupe::builtin {
 
@@ -30,19 +29,6 @@ void store_mark(context& in, const file_mark& mark) {
 /// An empty file beside the lines. The lines themselves prove nothing, since they may be rotated away.
 std::string marker_of_node(const std::string& node) { return ".troupe-" + node; }
 
-/// False if the directory takes no new files, as when only the file itself is writable.
-bool create_marker(const file_location& location, const std::string& name) {
-  try {
-    if (!location.open(name, O_RDONLY)) {
-      const auto marker = location.open(name, O_RDONLY | O_CREAT).value();
-      marker.check(::fsync(location.directory().descriptor()), "sync the directory of");
-    }
-    return true;
-  } catch (const std::system_error&) {
-    return false;
-  }
-}
-
 } // namespace
 
 appending_sink::appending_sink(const file_sink_options& options, const node_permissions& node, const context& in)
@@ -51,12 +37,16 @@ appending_sink::appending_sink(const file_sink_options& options, const node_perm
 }
 
 void appending_sink::start(context& in) {
+  const auto has_claimed = in.has_stores() && first_nodes(in).get(path_) && !appended_paths(in).get(path_);
   try {
     if (in.has_stores())
       require_same_directory(in);
     writer_.emplace(file_location{node_.directories, path_});
     if (in.is_exactly_once())
       return claim_file(in);
+    if (has_claimed)
+      writer_->end_claim();
+    writer_->require_unclaimed();
   } catch (const retry_later&) {
     throw;
   } catch (const std::runtime_error& thrown) {

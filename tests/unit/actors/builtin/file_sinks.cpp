@@ -406,4 +406,27 @@ CAF_TEST(a change to exactly once continues the file and any new file is announc
   CHECK_CONTAINS(cluster.instances("out").at(0).problem, "log.old-1");
 }
 
+CAF_TEST(no other sink appends to a file that exactly once would truncate) {
+  testing::test_cluster cluster{{.topology = topology(true, "options.path = 'log'\nguarantee = 'exactly-once'\n", 1)}};
+  cluster.write("in", {{"", "1"}});
+  cluster.advance(5s);
+  auto owner = cluster.definition("out");
+  auto other = owner;
+  other.name = "other";
+  other.guarantee = actor_guarantee::at_least_once;
+  owner.paused = true;
+  cluster.define(owner);
+  cluster.advance(5s);
+  cluster.define(other);
+  cluster.advance(10s);
+  CAF_CHECK_EQUAL(unpacked(root / "log"), "1\n");
+  CHECK_CONTAINS(cluster.instances("other").at(0).last_error, "belongs to a file_sink with exactly-once");
+
+  owner.paused = false;
+  owner.guarantee = actor_guarantee::at_least_once;
+  cluster.define(owner);
+  cluster.advance(120s);
+  CAF_CHECK_EQUAL(unpacked(root / "log"), "1\n1\n");
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
