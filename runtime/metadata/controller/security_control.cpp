@@ -1,6 +1,7 @@
 #include "runtime/metadata/controller/security_control.hpp"
 
 #include "runtime/metadata/acl_rules.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/security_image.hpp"
 
 namespace troupe::metadata {
@@ -49,6 +50,18 @@ std::vector<record> security_records(const security_image& image, const alter_se
   return records;
 }
 
+/// An ACL that somebody has asked for is no longer a link's to delete.
+void release_from_links(const metadata_image& image, const std::vector<acl_binding>& acls, std::vector<record>& into) {
+  const std::set<acl_binding> created{acls.begin(), acls.end()};
+  const auto is_created = [&](const acl_binding& acl) { return created.contains(acl); };
+  for (const auto& [name, link] : image.links())
+    if (std::ranges::any_of(link->acls, is_created)) {
+      auto changed = *link;
+      std::erase_if(changed.acls, is_created);
+      into.emplace_back(link_record{std::move(changed)});
+    }
+}
+
 } // namespace
 
 fencing_reply security_control::decide(const report_acl_rules& what) {
@@ -70,6 +83,7 @@ alter_security_reply security_control::decide(const alter_security& what) {
   if (records.size() > security_changes_max)
     return {
         {errc::policy_violation, "a request can make at most " + std::to_string(security_changes_max) + " changes"}};
+  release_from_links(image(), what.new_acls, records);
   add(std::move(records));
   return answer;
 }

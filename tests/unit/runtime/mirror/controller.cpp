@@ -184,6 +184,16 @@ CAF_TEST(a link deletes only the ACLs that it created) {
   CAF_CHECK(has_acl(image(), local) && !has_acl(image(), copied));
 }
 
+CAF_TEST(a link keeps an ACL that was also added by hand) {
+  const acl_binding added{acl_resource::topic, "a", acl_pattern::literal, "User:x"};
+  const acl_binding copied{acl_resource::topic, "b", acl_pattern::literal, "User:x"};
+  sync({.acls = std::vector{added, copied}});
+  run<alter_security_reply>(alter_security{{added}});
+  sync({.acls = std::vector{added, copied}});
+  sync({.acls = std::vector<acl_binding>{}});
+  CAF_CHECK(has_acl(image(), added) && !has_acl(image(), copied));
+}
+
 CAF_TEST(a replaced coordinator changes nothing) {
   add_broker(2);
   fence(1);
