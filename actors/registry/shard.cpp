@@ -3,6 +3,7 @@
 #include "actors/scheduler/posted_job.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -72,8 +73,9 @@ public:
   ~registry_shard_state() override { unpublish(); }
 
   registry_shard_actor::behavior_type run(shard_context shard, evaluator rules, std::shared_ptr<shard_metrics> metrics,
-                                          mark_opener open_mark) {
+                                          mark_opener open_mark, controller_actor controller) {
     open_mark_ = std::move(open_mark);
+    controller_ = std::move(controller);
     rules_ = std::move(rules);
     metrics_ = std::move(metrics);
     is_mirror_ = is_mirror_in(*shard.image);
@@ -283,6 +285,7 @@ private:
         last_epoch_ = context().epoch;
       state_ = group->state;
       followed();
+      release_deleted_subjects(group->calls);
     }
     for (std::size_t i = 0; i < group->calls.size(); ++i) {
       auto& pending = *group->calls[i];
@@ -298,6 +301,24 @@ private:
     decide_next_group();
   }
 
+  /// A subject that is registered again under the same name belongs to none of the files that declared this one.
+  void release_deleted_subjects(const std::vector<pending_ptr>& calls) const {
+    for (const auto& pending : calls) {
+      const auto& what = pending->call->what;
+      if (what.method != "DELETE" || what.path.size() < 2 || what.path[0] != "subjects"
+          || state_.latest(what.path[1]) != nullptr)
+        continue;
+      metadata::altered_resource entry{metadata::resource_kind::declaration,
+                                       metadata::declared_entry("schema", what.path[1])};
+      const auto* owners = context().image->declarations().find(entry.name);
+      if (owners == nullptr)
+        continue;
+      for (const auto& owner : *owners)
+        entry.changes.push_back({owner, metadata::config_operation::remove});
+      caf::anon_send(controller_, controller_request{{}, metadata::alter_configs{{std::move(entry)}}});
+    }
+  }
+
   static call_reply refused_write(errc code) {
     if (code == errc::too_large || code == errc::batch_beyond_segment)
       return call_reply::failure(call_fate::answered, api_code::too_large,
@@ -309,6 +330,7 @@ private:
   }
 
   registry_shard_actor::pointer self_;
+  controller_actor controller_;
   evaluator rules_;
   std::shared_ptr<shard_metrics> metrics_;
   mark_opener open_mark_;
@@ -328,8 +350,10 @@ private:
 
 registry_shard_actor::behavior_type registry_shard(registry_shard_actor::stateful_pointer<registry_shard_state> self,
                                                    shard_context shard, evaluator rules,
-                                                   std::shared_ptr<shard_metrics> metrics, mark_opener open_mark) {
-  return self->state.run(std::move(shard), std::move(rules), std::move(metrics), std::move(open_mark));
+                                                   std::shared_ptr<shard_metrics> metrics, mark_opener open_mark,
+                                                   controller_actor controller) {
+  return self->state.run(std::move(shard), std::move(rules), std::move(metrics), std::move(open_mark),
+                         std::move(controller));
 }
 
 } // namespace
@@ -341,9 +365,9 @@ caf::actor spawn_registry_host(caf::actor_system& system, shard_host_settings ho
   host.service = "schemas";
   host.topic_configs = {{"unclean.leader.election.enable", "false"}};
   host.shard_spec = &supervision::tree::registry_shard;
-  host.spawn_shard = [rules = std::move(rules), metrics = std::move(metrics),
-                      open_mark = std::move(open_mark)](caf::actor_system& in, const shard_context& shard) {
-    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics, open_mark))};
+  host.spawn_shard = [rules = std::move(rules), metrics = std::move(metrics), open_mark = std::move(open_mark),
+                      controller = host.controller](caf::actor_system& in, const shard_context& shard) {
+    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics, open_mark, controller))};
   };
   return supervision::untyped(system.spawn(run_shard_host<supervision::tree::registry_host>, std::move(host)));
 }

@@ -1,6 +1,5 @@
 #include "cli/schema/schema_pruning.hpp"
 
-#include "actors/admin_client/declaration_admin.hpp"
 #include "actors/operations/version_check.hpp"
 #include "cli/schema/declared_schemas.hpp"
 
@@ -78,15 +77,13 @@ result<std::vector<step>> plan_subject_removals(const schema_client::registry_cl
         referrers[target].insert(subject);
   }
   std::vector<step> steps;
-  auto remove = [registry, &admin = plan.admin, owner = plan.ownership.owner()](const std::string& subject,
-                                                                                bool is_dry_run) -> result<void> {
+  auto remove = [registry](const std::string& subject, bool is_dry_run) -> result<void> {
     if (is_dry_run)
       return registry.check_permission("delete", subject);
     auto done = registry.delete_subject(subject);
     if (!done && done.error() != errc::not_found)
       return fail(done.error().code, done.error().detail);
-    // The controller does not learn of a subject's deletion.
-    return admin_requests::alter_declarations(admin, {}, {{metadata::declared_entry("schema", subject), {owner}}});
+    return {};
   };
   for (const auto& subject : dependency_order(referrers))
     steps.push_back(

@@ -79,6 +79,16 @@ def pruning_keeps_what_is_in_use(broker):
 
 
 @cases.case
+def pruning_keeps_a_subject_that_was_deleted_and_registered_again(broker):
+    schema = broker.file("money.avsc", MONEY)
+    broker.run("apply", broker.file("own.toml", '[[schema]]\nsubject = "reused"\nfile = "money.avsc"\n'))
+    broker.run("schema", "delete", "reused", "--yes")
+    broker.run("schema", "register", "reused", schema)
+    broker.run("apply", broker.file("own.toml", '[[topic]]\nname = "own"\n'), "--prune", "--yes")
+    check_contains(broker.run("schema", "list").out, "reused")
+
+
+@cases.case
 def pruning_keeps_the_subject_of_another_files_topic(broker):
     topic = '[[topic]]\nname = "shared"\n'
     broker.file("money.avsc", MONEY)
