@@ -191,18 +191,10 @@ void report_start(const streams& to, const admin_client& client, const consume_a
                   const read_options& options) {
   if (arguments.is_queue && arguments.consuming.group && is_configured_group(client, *arguments.consuming.group))
     return;
-  const auto starts_at_end = arguments.is_queue && !arguments.from && arguments.job_command.empty();
   if (const auto& group = arguments.consuming.group)
-    report_new_group(to, client, *group,
-                     starts_at_end
-                         ? "it starts at the end, unless its first member has --from or it sets share.auto.offset.reset"
-                         : "it has no offsets to resume from");
-  else if (arguments.is_queue && !arguments.job_command.empty())
-    report(to, "no --group: joining the share group '" + *options.group + "'");
+    report_new_group(to, client, *group, "it has no offsets to resume from");
   else if (arguments.is_queue)
-    report(to, "no --group: joining the share group '" + *options.group
-                   + "'. It resumes where it was, and at first starts at --from or at the end; for all existing "
-                     "records, use --group with a new name and --from beginning");
+    report(to, "no --group: joining the share group '" + *options.group + "', which resumes where it was");
 }
 
 /// The first offset of the oldest open transaction in each partition that has one, as far as that can be read.

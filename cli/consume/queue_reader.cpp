@@ -106,7 +106,7 @@ private:
     return options_.sets_start && reading_.from.where != admin_requests::start_point::kind::end;
   }
 
-  bool defaults_to_first_job() const { return options_.jobs != nullptr && !options_.sets_start; }
+  bool defaults_to_first_job() const { return !options_.sets_start; }
 
   result<void> plan() {
     const auto configs = admin_.describe_configs({admin_client::resource_type::group, *reading_.group});

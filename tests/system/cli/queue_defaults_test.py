@@ -41,6 +41,8 @@ def a_first_worker_starts_at_the_first_job_unless_a_start_is_set(broker):
     first = work(broker, filled(broker, "waiting", "a", "b", "c"), "cat")
     check_equal(first.out, "abc", "the jobs")
     check_contains(first.err, "3 jobs are waiting")
+    printed = broker.run("consume", filled(broker, "piped", "a", "b"), "--queue", "-g", "piped", "-e")
+    check_equal(printed.out, "a\nb\n", "without --exec")
     check("waiting" not in work(broker, "waiting", "cat").err, "a later worker repeats the count")
     check_equal(work(broker, filled(broker, "skipped", "a"), "cat", "--from", "end").out, "", "with --from end")
     broker.run("group", "config", filled(broker, "latest", "a"), "-c", "share.auto.offset.reset=latest")

@@ -89,7 +89,8 @@ def members_share_a_partition(broker):
     ]
 
     def printed():
-        return sorted(line for log in logs for line in log.read_text().splitlines() if "is new" not in line)
+        lines = [line for log in logs for line in log.read_text().splitlines()]
+        return sorted(line for line in lines if "is new" not in line and "starting at the first job" not in line)
 
     process.wait_until(lambda: printed() == list("01234"), 30, "each record once")
     process.wait_until(
