@@ -40,14 +40,13 @@ result<admin_requests::offsets_by_partition> target_offsets(admin_client& admin,
 
 /// What an actor has forwarded is forwarded again, or skipped, when its inputs move to another point. So its
 /// repartition topic moves to the end instead.
-bool moves_to_end(admin_client& admin, const offset_reset& request, const std::vector<std::string>& topics,
-                  const std::string& name) {
+result<bool> moves_to_end(admin_client& admin, const offset_reset& request, const std::vector<std::string>& topics,
+                          const std::string& name) {
   using enum metadata::topic_role;
   if (!std::holds_alternative<admin_requests::start_point>(request.target) || topics.size() == 1
       || name != metadata::owned_topic(request.group, repartition))
     return false;
-  const auto standing = standing_of(admin, {.name = request.group}, repartition);
-  return standing && standing->is_actors();
+  return standing_of(admin, {.name = request.group}, repartition).transform(&topic_standing::is_actors);
 }
 
 } // namespace
@@ -147,7 +146,10 @@ result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_re
                                             : "the group has no committed offsets: specify topics with --topic");
   for (const auto& name : names) {
     auto wanted = request;
-    if (moves_to_end(admin, request, names, name))
+    auto is_forwarded = moves_to_end(admin, request, names, name);
+    if (!is_forwarded)
+      return fail(std::move(is_forwarded));
+    if (*is_forwarded)
       wanted.target = admin_requests::start_point{admin_requests::start_point::kind::end};
     auto offsets = target_offsets(admin, wanted, name, given[name]);
     if (!offsets)

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/operations/actor/letter_sender.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
@@ -257,7 +258,10 @@ result<replay_report> replay_jobs(admin_client& admin, const std::string& group,
     if (const auto found = admin.describe_topic(*topic->value); !found && found.error() == errc::not_found)
       return replay_report{};
   const auto name = group + "-replay";
-  if (const auto found = admin.describe_group(name); found && !found->protocol_type.empty())
+  auto found = admin.describe_group(name);
+  if (!found && admin_requests::is_unavailable(found.error()))
+    return fail(std::move(found));
+  if (found && !found->protocol_type.empty())
     return fail(errc::in_use, "the position of the replays belongs in group '" + name
                                   + "', but consumers have used that: give them another group, and delete it");
   return send_letters(admin, {*topic->value, name, name, queue_replay{admin, group, *inputs}, records_max}, options);
