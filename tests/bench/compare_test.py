@@ -228,9 +228,11 @@ def a_ratio_shows_its_value_and_its_verdict():
         "troupe_cached": around(102),
         "kafka_synced": around(150, WIDE),
     }
-    cells = table_cells(table.markdown([row], Results(SETUP, {row.name: measured(row, **runs)})))[0]
-    wanted = ["100 ±1%", "200 ±1%", "**2.00**", "102 ±1%", "1.02 even", "150 ±75%", "1.33 ?"]
-    check_equal(cells[2:], wanted, "cells")
+    results = Results(SETUP, {row.name: measured(row, **runs)})
+    defaults = table_cells(table.defaults_table([row], results))[0]
+    check_equal(defaults[2:], ["100 ±1%", "200 ±1%", "2.00", "better"], "the defaults")
+    others = table_cells(table.guarantees_table([row], results))[0]
+    check_equal(others[2:], ["1.02, even", "1.33, undecided"], "equal guarantees")
 
 
 @cases.case

@@ -9,10 +9,10 @@ import tempfile
 
 import chart
 import node
-from results import HIGHER_IS_BETTER, Entries, Results
+from results import HIGHER_IS_BETTER, Entries, Pair, Results
 from rows import Row
-from variants import PAIRS, RATIOS, VARIANTS
-from verdict import Verdict, quotient
+from variants import DEFAULTS, PAIRS, RATIOS, VARIANTS
+from verdict import quotient
 
 BEGIN, END = "<!-- measured: written by `make compare` -->", "<!-- end of measured -->"
 UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", "p99_ms": "p99 ms",
@@ -29,10 +29,7 @@ HEADLINES = [("lean", "kafka", "Writes, small batches"),
              ("cloud-latency-1k", "kafka", "Cloud volume: median latency of a write"),
              ("cloud-wide", "kafka", "Cloud volume: writes, one small batch per request"),
              ("cloud-producers", "kafka", "Cloud volume: writes, 60 small batches per request")]
-# A column is a variant, or the ratio of two.
-COLUMNS = [("kafka",), ("troupe",), ("troupe", "kafka"), ("troupe-cached",), ("troupe-cached", "kafka"),
-           ("kafka-synced",), ("troupe", "kafka-synced"), ("null",)]
-RATIO_MARKS = {Verdict.BETTER: "**{}**", Verdict.WORSE: "**{}**", Verdict.EVEN: "{} even", Verdict.UNDECIDED: "{} ?"}
+DEFAULTS_PAIR = ("troupe", "kafka")
 CLIENT_MARK, NULL_SHARE, CLIENT_CORES, LEAN_FACTOR = "†", 0.75, 0.75, 2
 
 
@@ -67,13 +64,18 @@ def ratio(ours: list[float], theirs: list[float]) -> str:
     return f"{value:.2f}" if value >= 0.1 else f"{value:.2g}"
 
 
-def cell(results: Results, row: Row, key: str, column: tuple[str, ...]) -> str:
+def figure_cell(results: Results, row: Row, key: str, variant: str) -> str:
     entries = results.entries(row)
-    if not all(variant in entries for variant in column):
+    if variant not in entries:
         return ""
-    if len(column) == 2:
-        return RATIO_MARKS[results.judge(row, key, column)].format(ratio(*(entries[variant][key] for variant in column)))
-    return figure(entries[column[0]][key]) + (mark(entries, *column) if key == "mb_s" else "")
+    return figure(entries[variant][key]) + (mark(entries, variant) if key == "mb_s" else "")
+
+
+def ratio_cells(results: Results, row: Row, key: str, pair: Pair) -> list[str]:
+    """The ratio and its verdict."""
+    if not results.has(row, pair):
+        return ["", ""]
+    return [ratio(*(results.entries(row)[variant][key] for variant in pair)), results.judge(row, key, pair).value]
 
 
 def grid(head: list[str], body: list[list[str]], text_columns: int = 2) -> str:
@@ -81,14 +83,32 @@ def grid(head: list[str], body: list[list[str]], text_columns: int = 2) -> str:
     return "\n".join("| " + " | ".join(line) + " |" for line in [head, rule, *body])
 
 
-def markdown(rows: list[Row], results: Results) -> str:
-    """One line for each load and figure. Leaves out empty columns."""
-    lines = [(row, key) for row in rows for key in row.shown]
-    cells = {column: [cell(results, row, key, column) for row, key in lines] for column in COLUMNS}
-    shown = [column for column in COLUMNS if any(cells[column])]
-    head = ["Load", "Unit", *(RATIOS[column] if column[1:] else VARIANTS[column[0]].title for column in shown)]
-    return grid(head, [[row.title if key == row.shown[0] else "", UNITS[key], *(cells[column][number] for column in shown)]
-                       for number, (row, key) in enumerate(lines)])
+def defaults_table(rows: list[Row], results: Results) -> str:
+    """One line for each load and figure."""
+    body = [[row.title if key == row.shown[0] else "", UNITS[key],
+             *(figure_cell(results, row, key, variant) for variant in DEFAULTS),
+             *ratio_cells(results, row, key, DEFAULTS_PAIR)]
+            for row in rows for key in row.shown]
+    return grid(["Load", "Unit", "Kafka", "Troupe", "Troupe ÷ Kafka", "Troupe is"], body)
+
+
+def guarantees_table(rows: list[Row], results: Results) -> str:
+    """The first figure of each load that the guarantees affect. Empty if there is none."""
+    pairs = [pair for pair in RATIOS if pair != DEFAULTS_PAIR]
+    body = []
+    for row in rows:
+        cells = ["" if set(pair) & set(row.shares) else ", ".join(filter(None, ratio_cells(results, row, row.shown[0], pair)))
+                 for pair in pairs]
+        if any(cells):
+            body.append([row.title, UNITS[row.shown[0]], *cells])
+    return grid(["Load", "Unit", *(RATIOS[pair] for pair in pairs)], body) if body else ""
+
+
+def null_table(rows: list[Row], results: Results) -> str:
+    """Empty if the broker that keeps nothing has served none of the loads."""
+    body = [[row.title, UNITS[row.shown[0]], figure_cell(results, row, row.shown[0], "null")]
+            for row in rows if "null" in results.entries(row)]
+    return grid(["Load", "Unit", VARIANTS["null"].title], body) if body else ""
 
 
 def glance(rows: list[Row], results: Results) -> str:
@@ -151,8 +171,11 @@ def text(rows: list[Row], results: Results) -> str:
               f"{CLIENT_MARK} marks a rate that the client limits."]
     if missing := [row.title for row in rows if row not in measured]:
         lines += [f"Not measured: {'; '.join(missing)}."]
-    for title, members in sections(measured).items():
-        lines += ["", f"### {title}", "", markdown(members, results)]
+    tables = {title: defaults_table(members, results) for title, members in sections(measured).items()}
+    tables["With equal guarantees"] = guarantees_table(measured, results)
+    tables["Without a log"] = null_table(measured, results)
+    for title, content in tables.items():
+        lines += ["", f"### {title}", "", content] if content else []
     return "\n".join(lines)
 
 

@@ -23,9 +23,9 @@ VARIANTS = {
 PAIRS = ("kafka-synced", "troupe", "kafka", "troupe-cached")
 DEFAULTS = ("kafka", "troupe")
 RATIOS = {
-    ("troupe", "kafka"): "Ratio: defaults",
-    ("troupe-cached", "kafka"): "Ratio: Kafka's guarantees",
-    ("troupe", "kafka-synced"): "Ratio: Troupe's guarantees",
+    ("troupe", "kafka"): "Troupe ÷ Kafka",
+    ("troupe-cached", "kafka"): "Troupe ÷ Kafka if neither syncs nor verifies",
+    ("troupe", "kafka-synced"): "Troupe ÷ Kafka if both sync",
 }
 AGAINST_BASELINE = ("troupe", "baseline")
 
