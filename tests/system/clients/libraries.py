@@ -39,7 +39,11 @@ def confluent_kafka(role):
 
 
 def kafka_python(requirement, role):
-    interpreter = environment(requirement.replace("==", "-"), [requirement, "lz4", "zstandard", "python-snappy"])
+    name = requirement.replace("==", "-")
+    interpreter = environment(name, [requirement, "lz4", "zstandard", "python-snappy", "six"])
+    # The copy of six inside kafka-python 2.0.2 cannot be imported since Python 3.12.
+    packages = next((CACHE / name).glob("lib/python*/site-packages"))
+    (packages / "six_moves.pth").write_text('import six, sys; sys.modules["kafka.vendor.six.moves"] = six.moves\n')
     return python_program(interpreter, "kafka_python", "kafka_python_client.py", role)
 
 
