@@ -1,7 +1,6 @@
 #include "actors/builtin/line_writer.hpp"
 
-#include <troupe/handler.hpp>
-
+#include <thread>
 #include <utility>
 
 #include <fcntl.h>
@@ -14,22 +13,28 @@ namespace {
 
 constexpr std::size_t line_buffer_max_bytes = 1 << 20;
 
-/// Exists while a writer may truncate the file, and so outlasts that writer's lock.
+constexpr std::int64_t owner_max_bytes = 1'024;
+constexpr std::chrono::milliseconds lock_pause{1};
+
 std::string marker_of_claim(const file_location& location) { return ".troupe-claimed-" + location.name(); }
 
-} // namespace
-
-bool create_marker(const file_location& location, const std::string& name) {
-  try {
-    if (!location.open(name, O_RDONLY)) {
-      const auto marker = location.open(name, O_RDONLY | O_CREAT).value();
-      marker.check(::fsync(location.directory().descriptor()), "sync the directory of");
-    }
-    return true;
-  } catch (const std::system_error&) {
-    return false;
-  }
+std::optional<std::string> recorded_owner(const file_location& location) {
+  return location.open(marker_of_claim(location), O_RDONLY).transform([](const user_file& marker) {
+    return marker.read(0, owner_max_bytes);
+  });
 }
+
+/// Does nothing if the directory takes no new files, as when only the file itself is writable.
+void record_owner(const file_location& location, const std::string& owner) {
+  if (::faccessat(location.directory().descriptor(), ".", W_OK, 0) != 0)
+    return;
+  const auto marker = location.open(marker_of_claim(location), O_RDWR | O_CREAT | O_TRUNC).value();
+  marker.check(::write(marker.descriptor(), owner.data(), owner.size()), "write");
+  marker.check(::fsync(marker.descriptor()), "sync");
+  marker.check(::fsync(location.directory().descriptor()), "sync the directory of");
+}
+
+} // namespace
 
 line_writer::line_writer(file_location location) : location_(std::move(location)), file_(open()) {}
 
@@ -40,19 +45,27 @@ user_file line_writer::open() const {
   return file;
 }
 
-void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64_t)>& committed,
-                        unknown_content unknown) {
+void line_writer::claim(const file_claim& wanted, unknown_content unknown) {
   if (::flock(file_.descriptor(), LOCK_EX | LOCK_NB) != 0)
     throw std::runtime_error{file_.path()
                              + " is in use by another instance: with exactly-once, give each actor a path of its own, "
                                "and put {partition} in it "
                                "or set placement = \"singleton\""};
-  committed_ = committed;
-  create_marker(location_, marker_of_claim(location_));
-  if (auto end = committed(file_.status().st_ino); end && file_.matches(*end))
-    return file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
-  if (file_.status().st_size == 0 || unknown == unknown_content::keep)
-    return;
+  claim_ = wanted;
+  const auto owner = recorded_owner(location_);
+  const auto is_foreign = owner && *owner != wanted.owner;
+  const auto end = is_foreign ? std::nullopt : wanted.committed(file_.status().st_ino);
+  if (end && file_.matches(*end)) {
+    file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
+  } else if (file_.status().st_size > 0 && (is_foreign || unknown == unknown_content::set_aside)) {
+    set_aside();
+    return claim(wanted);
+  }
+  if (owner != wanted.owner)
+    record_owner(location_, wanted.owner);
+}
+
+void line_writer::set_aside() {
   auto directory = location_.directory().descriptor();
   auto old_name = location_.name();
   for (auto number = 1; location_.open(old_name, O_RDONLY); ++number)
@@ -60,21 +73,23 @@ void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64
   file_.check(::renameat(directory, location_.name().c_str(), directory, old_name.c_str()), "rename");
   old_name_ = location_.directory().path() + '/' + old_name;
   file_ = open();
-  claim(committed);
 }
 
-void line_writer::end_claim() const {
-  const auto marker = marker_of_claim(location_);
-  if (location_.open(marker, O_RDONLY))
-    file_.check(::unlinkat(location_.directory().descriptor(), marker.c_str(), 0), "end the claim on");
+void line_writer::end_claim(const std::string& owner) const {
+  if (recorded_owner(location_) == owner)
+    file_.check(::unlinkat(location_.directory().descriptor(), marker_of_claim(location_).c_str(), 0),
+                "end the claim on");
+}
+
+outage line_writer::claimed_error() const {
+  return outage{file_.path() + " belongs to a file_sink with exactly-once, which would truncate this actor's lines: "
+                + "give this actor another path. If that actor no longer uses the file, delete "
+                + marker_of_claim(location_) + " beside it"};
 }
 
 void line_writer::require_unclaimed() const {
-  const auto marker = marker_of_claim(location_);
-  if (location_.open(marker, O_RDONLY))
-    throw outage{file_.path() + " belongs to a file_sink with exactly-once, which would truncate this actor's lines: "
-                 + "give this actor another path. If that actor no longer uses the file, delete " + marker
-                 + " beside it"};
+  if (recorded_owner(location_))
+    throw claimed_error();
 }
 
 void line_writer::follow_path() {
@@ -82,14 +97,12 @@ void line_writer::follow_path() {
   const auto has_moved = !location_.is_current() && is_directory(location_.written_directory());
   if (has_moved) {
     line_writer next{location_.reopened()}; // this writer stays as it is if the new file cannot be used
-    if (committed_)
-      next.claim(committed_);
+    if (claim_)
+      next.claim(*claim_);
     *this = std::move(next);
-  } else if (!committed_) {
+  } else if (!claim_) {
     file_ = open();
   }
-  if (!committed_)
-    require_unclaimed();
 }
 
 void line_writer::add(std::string_view line) {
@@ -101,8 +114,23 @@ void line_writer::add(std::string_view line) {
   buffer_.append(line) += '\n';
 }
 
+// An owner keeps its lock for as long as it runs, so a blocking call might never return.
+void line_writer::lock_for_append() const {
+  while (::flock(file_.descriptor(), LOCK_EX | LOCK_NB) != 0) {
+    if (errno != EWOULDBLOCK)
+      file_.check(-1, "lock");
+    require_unclaimed();
+    std::this_thread::sleep_for(lock_pause);
+  }
+  if (recorded_owner(location_)) {
+    file_.check(::flock(file_.descriptor(), LOCK_UN), "unlock");
+    throw claimed_error();
+  }
+}
+
 void line_writer::write_buffer() {
-  file_.check(::flock(file_.descriptor(), LOCK_EX), "lock");
+  if (!claim_)
+    lock_for_append();
   if (auto size = file_.status().st_size; size > 0 && file_.read(size - 1, 1) != "\n")
     buffer_.insert(0, 1, '\n'); // a writer crashed in the middle of a line
   while (!buffer_.empty()) {
@@ -110,7 +138,7 @@ void line_writer::write_buffer() {
     file_.check(count, "write");
     buffer_.erase(0, static_cast<std::size_t>(count));
   }
-  if (!committed_)
+  if (!claim_)
     file_.check(::flock(file_.descriptor(), LOCK_UN), "unlock");
 }
 

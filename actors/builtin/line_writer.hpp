@@ -1,7 +1,12 @@
 // Appends lines to a file.
+//
+// A file is either shared by writers that only append, or has one owner, which may truncate it. A marker beside the
+// file records that owner, and so outlasts its lock. A writer that takes the file from another owner sets it aside.
 #pragma once
 
 #include "actors/builtin/user_file.hpp"
+
+#include <troupe/handler.hpp>
 
 #include <functional>
 #include <utility>
@@ -14,9 +19,11 @@ enum class unknown_content : std::uint8_t {
   keep,
 };
 
-/// Creates an empty file beside `location`. False if the directory takes no new files, as when only the file itself is
-/// writable.
-bool create_marker(const file_location& location, const std::string& name);
+struct file_claim {
+  std::string owner; ///< no other writer has the same
+  /// The end of that file at the owner's last commit.
+  std::function<std::optional<file_mark>(std::uint64_t inode)> committed;
+};
 
 class line_writer {
 public:
@@ -24,12 +31,11 @@ public:
   explicit line_writer(file_location location);
 
   /// Locks the file for the life of this writer and truncates it to its committed end.
-  /// `committed` is kept, for the file in another directory to which the path may lead later.
-  void claim(const std::function<std::optional<file_mark>(std::uint64_t inode)>& committed,
-             unknown_content unknown = unknown_content::set_aside);
-  /// For the actor that has claimed the file before, and now only appends.
-  void end_claim() const;
-  /// Throws outage if a writer has claimed the file, even one that is not running.
+  /// The claim is kept, for the file in another directory to which the path may lead later.
+  void claim(const file_claim& wanted, unknown_content unknown = unknown_content::set_aside);
+  /// Makes the file a shared one, if this is still its owner.
+  void end_claim(const std::string& owner) const;
+  /// Throws outage if the file has an owner, even one that is not running. So does every write without a claim.
   void require_unclaimed() const;
   /// The path to which a claim has renamed a file since the last call.
   std::optional<std::string> take_old_name() { return std::exchange(old_name_, {}); }
@@ -41,14 +47,17 @@ public:
 
 private:
   user_file open() const;
+  void set_aside();
+  outage claimed_error() const;
   void follow_path();
+  void lock_for_append() const;
   void write_buffer();
 
   file_location location_;
   user_file file_;
   std::string buffer_;
   std::optional<std::string> old_name_;
-  std::function<std::optional<file_mark>(std::uint64_t)> committed_; ///< set by claim()
+  std::optional<file_claim> claim_;
   bool has_unsynced_ = false;
 };
 

@@ -2,7 +2,10 @@
 
 #include "actors/worker/handler/wrong_node.hpp"
 
+#include <format>
+
 #include <fcntl.h>
+#include <unistd.h>
 
 namespace troupe::builtin {
 
@@ -11,6 +14,8 @@ namespace {
 /// With exactly-once, the committed end of each file. By inode, because an instance may move to another machine and
 /// back.
 auto& mark_store(context& in) { return in.store<std::string, std::string>("files"); }
+/// The key in that store of file_claim::owner. It is stored, so that it outlasts a rename.
+const std::string owner_key = "owner";
 /// By path, the node that first wrote to it.
 auto& first_nodes(context& in) { return in.store<std::string, std::string>("nodes"); }
 /// Has the paths that were last written with at-least-once.
@@ -21,13 +26,27 @@ std::optional<file_mark> stored_mark(context& in, std::uint64_t inode) {
   return text ? std::optional{file_mark::parse(*text)} : std::nullopt;
 }
 
+/// The mark of an empty file would match any content.
 void store_mark(context& in, const file_mark& mark) {
-  if (stored_mark(in, mark.inode) != mark)
+  if (mark.offset > 0 && stored_mark(in, mark.inode) != mark)
     mark_store(in).put(std::to_string(mark.inode), mark.to_string());
 }
 
 /// An empty file beside the lines. The lines themselves prove nothing, since they may be rotated away.
 std::string marker_of_node(const std::string& node) { return ".troupe-" + node; }
+
+/// False if the directory takes no new files, as when only the file itself is writable.
+bool create_marker(const file_location& location, const std::string& name) {
+  try {
+    if (!location.open(name, O_RDONLY)) {
+      const auto marker = location.open(name, O_RDONLY | O_CREAT).value();
+      marker.check(::fsync(location.directory().descriptor()), "sync the directory of");
+    }
+    return true;
+  } catch (const std::system_error&) {
+    return false;
+  }
+}
 
 } // namespace
 
@@ -37,15 +56,14 @@ appending_sink::appending_sink(const file_sink_options& options, const node_perm
 }
 
 void appending_sink::start(context& in) {
-  const auto has_claimed = in.has_stores() && first_nodes(in).get(path_) && !appended_paths(in).get(path_);
   try {
     if (in.has_stores())
       require_same_directory(in);
     writer_.emplace(file_location{node_.directories, path_});
     if (in.is_exactly_once())
       return claim_file(in);
-    if (has_claimed)
-      writer_->end_claim();
+    if (const auto owner = in.has_stores() ? mark_store(in).get(owner_key) : std::nullopt)
+      writer_->end_claim(*owner);
     writer_->require_unclaimed();
   } catch (const retry_later&) {
     throw;
@@ -86,7 +104,9 @@ void appending_sink::require_same_directory(context& in) const {
 
 void appending_sink::claim_file(context& in) {
   const auto is_own = appended_paths(in).get(path_).has_value();
-  writer_->claim([in](std::uint64_t inode) mutable { return stored_mark(in, inode); },
+  if (!mark_store(in).get(owner_key))
+    mark_store(in).put(owner_key, std::format("{} {} {}", in.name(), in.instance(), in.now()));
+  writer_->claim({*mark_store(in).get(owner_key), [in](std::uint64_t inode) mutable { return stored_mark(in, inode); }},
                  is_own ? unknown_content::keep : unknown_content::set_aside);
   if (is_own) {
     store_mark(in, writer_->end());

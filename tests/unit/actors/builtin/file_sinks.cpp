@@ -429,4 +429,40 @@ CAF_TEST(no other sink appends to a file that exactly once would truncate) {
   CAF_CHECK_EQUAL(unpacked(root / "log"), "1\n1\n");
 }
 
+CAF_TEST(sinks that take turns at one file lose none of its lines) {
+  testing::test_cluster cluster{{.topology = topology(true, "options.path = 'log'\n", 1)}};
+  std::array sinks{cluster.definition("out"), cluster.definition("out")};
+  sinks[1].name = "other";
+  cluster.define(sinks[1]);
+  std::vector<std::string> expected;
+  const auto write = [&] {
+    const auto line = std::to_string(expected.size() / 2);
+    cluster.write("in", {{"", line}});
+    expected.insert(expected.end(), 2, line);
+    cluster.advance(5s);
+  };
+  const auto run_only = [&](std::size_t chosen) {
+    for (const auto one : {1 - chosen, chosen}) {
+      sinks.at(one).paused = one != chosen;
+      sinks.at(one).guarantee = actor_guarantee::exactly_once;
+      cluster.define(sinks.at(one));
+      cluster.advance(5s);
+    }
+  };
+  write();
+  for (const std::size_t chosen : {0, 1, 0, 1}) {
+    run_only(chosen);
+    write();
+  }
+  run_only(0);
+  std::vector<std::string> found;
+  for (const auto& entry : fs::directory_iterator{root})
+    if (entry.path().filename().string().starts_with("log"))
+      for (std::istringstream lines{unpacked(entry.path())}; lines >> found.emplace_back();) {
+      }
+  std::erase(found, "");
+  std::ranges::sort(found);
+  CAF_CHECK_EQUAL(found, expected);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

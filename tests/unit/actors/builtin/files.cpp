@@ -162,7 +162,7 @@ CAF_TEST(writers share a file and follow its rotation) {
 CAF_TEST(a claim removes uncommitted lines and keeps unknown content) {
   append("log", "unknown\n");
   std::optional<file_mark> committed;
-  auto lookup = [&](std::uint64_t) { return committed; };
+  const file_claim lookup{"a", [&](std::uint64_t) { return committed; }};
   {
     line_writer writer{at()};
     writer.claim(lookup);
@@ -174,6 +174,23 @@ CAF_TEST(a claim removes uncommitted lines and keeps unknown content) {
   }
   line_writer{at()}.claim(lookup);
   CAF_CHECK_EQUAL(content("log.old-1") + '|' + content(), "unknown\n|1\n");
+}
+
+CAF_TEST(a claim stops a writer in the middle of its batch and only its owner can end it) {
+  line_writer neighbour{at()};
+  neighbour.add("1");
+  {
+    line_writer owner{at()};
+    owner.claim({"a", [](std::uint64_t) { return std::nullopt; }});
+    CAF_CHECK(fails_with("belongs to a file_sink", [&] { neighbour.sync(); }));
+  }
+  neighbour.end_claim("b");
+  CAF_CHECK(fails_with("belongs to a file_sink", [&] { neighbour.require_unclaimed(); }));
+  CAF_CHECK_EQUAL(content(), "");
+  neighbour.end_claim("a");
+  neighbour.add("2");
+  neighbour.sync();
+  CAF_CHECK_EQUAL(content(), "1\n2\n");
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -127,7 +127,7 @@ CAF_TEST(a writer follows a moved link between its batches) {
     link("current", "v1");
     line_writer writer{file_location{{root}, "current/" + name}};
     if (name == "claimed")
-      writer.claim([](std::uint64_t) { return std::nullopt; });
+      writer.claim({"a", [](std::uint64_t) { return std::nullopt; }});
     writer.add("1");
     link("current", "v2");
     writer.add("2");
