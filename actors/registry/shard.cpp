@@ -283,9 +283,10 @@ private:
                      group->skipped_ids, state_.highest_id());
       if (!group->records.empty())
         last_epoch_ = context().epoch;
+      if (std::ranges::any_of(group->calls, [](const auto& one) { return one->call->what.method == "DELETE"; }))
+        release_deleted_subjects(group->state);
       state_ = group->state;
       followed();
-      release_deleted_subjects(group->calls);
     }
     for (std::size_t i = 0; i < group->calls.size(); ++i) {
       auto& pending = *group->calls[i];
@@ -302,21 +303,19 @@ private:
   }
 
   /// A subject that is registered again under the same name belongs to none of the files that declared this one.
-  void release_deleted_subjects(const std::vector<pending_ptr>& calls) const {
-    for (const auto& pending : calls) {
-      const auto& what = pending->call->what;
-      if (what.method != "DELETE" || what.path.size() < 2 || what.path[0] != "subjects"
-          || state_.latest(what.path[1]) != nullptr)
-        continue;
-      metadata::altered_resource entry{metadata::resource_kind::declaration,
-                                       metadata::declared_entry("schema", what.path[1])};
-      const auto* owners = context().image->declarations().find(entry.name);
-      if (owners == nullptr)
-        continue;
-      for (const auto& owner : *owners)
-        entry.changes.push_back({owner, metadata::config_operation::remove});
-      caf::anon_send(controller_, controller_request{{}, metadata::alter_configs{{std::move(entry)}}});
-    }
+  void release_deleted_subjects(const registry_state& next) const {
+    const auto prefix = metadata::declared_entry("schema", "");
+    metadata::alter_configs releases;
+    context().image->declarations().for_each([&](const std::string& entry, const metadata::owner_set& owners) {
+      const auto subject = entry.starts_with(prefix) ? std::string_view{entry}.substr(prefix.size()) : "";
+      if (subject.empty() || state_.latest(subject) == nullptr || next.latest(subject) != nullptr)
+        return;
+      auto& release = releases.resources.emplace_back(metadata::resource_kind::declaration, entry);
+      for (const auto& owner : owners)
+        release.changes.push_back({owner, metadata::config_operation::remove});
+    });
+    if (!releases.resources.empty())
+      caf::anon_send(controller_, controller_request{{}, std::move(releases)});
   }
 
   static call_reply refused_write(errc code) {

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "cli/schema/schema_plan.hpp"
 #include "cli/topology/checkout.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -219,7 +220,9 @@ void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps)
   for (auto& [what, run, check] : steps) {
     // A new version of a schema replaces nothing. A config that is new to a group replaces its default.
     const auto is_group = what.kind == "group";
-    if ((what.action != topology::change_action::update && !is_group) || what.kind == "schema")
+    const auto sets_level = [](const std::string& detail) { return detail.starts_with(compatibility_detail); };
+    const auto only_adds = what.kind == "schema" && std::ranges::none_of(what.details, sets_level);
+    if ((what.action != topology::change_action::update && !is_group) || only_adds)
       continue;
     using metadata::declared_entry;
     std::vector entries{declared_entry(what.kind, what.deletion_name.empty() ? what.name : what.deletion_name)};

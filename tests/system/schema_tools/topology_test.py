@@ -89,6 +89,14 @@ def pruning_keeps_a_subject_that_was_deleted_and_registered_again(broker):
 
 
 @cases.case
+def the_level_of_another_files_subject_needs_a_confirmation(broker):
+    broker.file("money.avsc", MONEY)
+    text = '[[schema]]\nsubject = "guarded"\nfile = "money.avsc"\ncompatibility = "{}"\n'
+    broker.run("apply", broker.file("strict.toml", text.format("full")))
+    check_contains(broker.run("apply", broker.file("lax.toml", text.format("none")), code=1).text, "strict.toml")
+
+
+@cases.case
 def pruning_keeps_the_subject_of_another_files_topic(broker):
     topic = '[[topic]]\nname = "shared"\n'
     broker.file("money.avsc", MONEY)
