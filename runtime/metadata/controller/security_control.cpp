@@ -1,6 +1,7 @@
 #include "runtime/metadata/controller/security_control.hpp"
 
 #include "runtime/metadata/acl_rules.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/security_image.hpp"
 
@@ -50,10 +51,12 @@ std::vector<record> security_records(const security_image& image, const alter_se
   return records;
 }
 
-/// An ACL that somebody has asked for is no longer a link's to delete.
+/// An ACL that is added by hand, and so without a declaration, is no longer a link's to delete.
 void release_from_links(const metadata_image& image, const std::vector<acl_binding>& acls, std::vector<record>& into) {
   const std::set<acl_binding> created{acls.begin(), acls.end()};
-  const auto is_created = [&](const acl_binding& acl) { return created.contains(acl); };
+  const auto is_created = [&](const acl_binding& acl) {
+    return created.contains(acl) && image.declarations().find(declared_entry(acl)) == nullptr;
+  };
   for (const auto& [name, link] : image.links())
     if (std::ranges::any_of(link->acls, is_created)) {
       auto changed = *link;
