@@ -137,6 +137,32 @@ private:
     return topic;
   }
 
+  /// A table is read again at each start, so it must keep each key's last record. Compaction spares what retention
+  /// would have kept. A topic that exists without compaction may have records without a key, and so keeps everything.
+  desired_topic with_table_retention(const std::string& name, desired_topic topic, const std::string& default_ms,
+                                     const topic_state* existing) const {
+    const auto reads_it = [&](const auto& one) { return std::ranges::contains(one.second.tables, name); };
+    const auto is_set = [&](const char* key) { return topic.configs.contains(key); };
+    if ((std::ranges::none_of(desired_.actors, reads_it) && std::ranges::none_of(actual_.actors, reads_it))
+        || std::ranges::any_of(std::array{"cleanup.policy", "retention.ms", "retention.bytes"}, is_set)
+        || strings::to_number<std::int64_t>(default_ms).value_or(-1) < 0)
+      return topic;
+    const auto may_compact = existing != nullptr ? value_in(existing->overrides, "cleanup.policy") == "compact"
+                                                 : !is_set("remote.storage.enable");
+    if (may_compact)
+      topic.configs.insert({{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", default_ms}});
+    else
+      topic.configs["retention.ms"] = "-1";
+    return topic;
+  }
+
+  desired_topic with_default_retention(const std::string& name, const desired_topic& topic,
+                                       const topic_state* existing) const {
+    const auto default_ms =
+        existing != nullptr ? value_in(existing->defaults, "retention.ms") : actual_.default_retention_ms;
+    return with_table_retention(name, with_letter_retention(name, topic, default_ms), default_ms, existing);
+  }
+
   void create(const std::string& name, const desired_topic& wanted) {
     auto brokers = std::count_if(actual_.brokers.begin(), actual_.brokers.end(), [&](auto& broker) {
       return !desired_.has_all_nodes || desired_.nodes.contains(broker.first);
@@ -151,10 +177,10 @@ private:
       what.details.push_back("partitions: " + std::to_string(wanted.partitions));
     if (wanted.replication_factor > 0)
       what.details.push_back("replication factor: " + std::to_string(wanted.replication_factor));
-    for (auto& [key, value] : wanted.configs)
+    auto completed = with_default_retention(name, wanted, nullptr);
+    for (auto& [key, value] : completed.configs)
       what.details.push_back(key + ": " + value);
-    plan_.changes.push_back(
-        {std::move(what), create_topic{with_letter_retention(name, wanted, actual_.default_retention_ms)}});
+    plan_.changes.push_back({std::move(what), create_topic{std::move(completed)}});
   }
 
   void resize(const std::string& name, std::int32_t wanted, std::int32_t existing) {
@@ -177,8 +203,7 @@ private:
   }
 
   void configure(const std::string& name, const desired_topic& wanted, const topic_state& existing) {
-    auto changes = difference(existing.overrides,
-                              with_letter_retention(name, wanted, value_in(existing.defaults, "retention.ms")).configs);
+    auto changes = difference(existing.overrides, with_default_retention(name, wanted, &existing).configs);
     if (scope_ != plan_scope::everything)
       std::erase_if(changes, [](auto& one) { return !one.second; });
     change what{change_action::update, "topic", name};
@@ -189,6 +214,8 @@ private:
       const auto to = value.value_or(by_default);
       what.details.push_back(transition(key, from, wanted.configs.contains(key) ? to : to + " (default)"));
       what.discards_data |= discards_of(config_transition{key, from, to, is_tiered}).has_value();
+      if (key == "remote.log.copy.disable" && !value && metadata::to_flag(from) && !metadata::to_flag(to))
+        what.discard("its records would be uploaded to the object store; to prevent that, set " + key + " in the file");
     }
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_topic{std::move(changes)}});

@@ -10,7 +10,7 @@ result<std::optional<std::string>> shared_table::get(std::string_view key) const
   const std::shared_lock lock{mutex_};
   return is_complete_.transform([&] {
     auto found = rows_.find(key);
-    return found == rows_.end() ? std::nullopt : std::optional{found->second};
+    return found == rows_.end() ? std::nullopt : std::optional{found->second.value};
   });
 }
 
@@ -33,12 +33,16 @@ result<void> shared_table::apply(const client::record_batch& records) {
       continue;
     const auto overhead_bytes = record.key->size() + state_entry_overhead_bytes;
     auto found = rows_.find(*record.key);
-    size_bytes_ -= found == rows_.end() ? 0 : overhead_bytes + found->second.size();
+    // Partitions are read in any order, and clients may disagree on a key's partition.
+    if (found != rows_.end() && found->second.partition != records.partition()
+        && found->second.timestamp > record.timestamp)
+      continue;
+    size_bytes_ -= found == rows_.end() ? 0 : overhead_bytes + found->second.value.size();
     size_bytes_ += record.value ? overhead_bytes + record.value->size() : 0;
     if (record.value && found == rows_.end())
-      rows_.emplace(*record.key, *record.value);
+      rows_.emplace(*record.key, row{std::string{*record.value}, record.timestamp, records.partition()});
     else if (record.value)
-      found->second = std::string{*record.value};
+      found->second = {std::string{*record.value}, record.timestamp, records.partition()};
     else if (found != rows_.end())
       rows_.erase(found);
   }

@@ -35,10 +35,16 @@ private:
     using is_transparent = void;
   };
 
+  struct row {
+    std::string value;
+    timestamp_ms timestamp;
+    partition_id partition;
+  };
+
   const std::string topic_;
   const std::size_t max_bytes_;
   mutable std::shared_mutex mutex_;
-  std::unordered_map<std::string, std::string, key_hash, std::equal_to<>> rows_;
+  std::unordered_map<std::string, row, key_hash, std::equal_to<>> rows_;
   std::map<partition_id, offset> positions_;
   std::size_t size_bytes_ = 0;
   result<void> is_complete_;

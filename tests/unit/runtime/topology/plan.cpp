@@ -5,6 +5,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/drawing.hpp"
+#include "tests/support/check_contains.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -236,6 +237,27 @@ CAF_TEST(a dead letter topic keeps 30 days unless the file or a longer default s
   actual.topics["t"].defaults["retention.ms"] = "50";
   desired.topics["t"].configs["retention.ms"] = "60";
   CAF_CHECK_EQUAL(summary(), "~t[retention.ms: 50 -> 60]");
+}
+
+CAF_TEST(a table keeps its rows unless the file says otherwise) {
+  actual.default_retention_ms = "50";
+  desired.actors["a"] = {"a", "copy", {"other"}};
+  desired.actors["a"].tables = {"t", "u"};
+  desired.topics["other"] = desired.topics["u"] = {1};
+  CHECK_CONTAINS(summary(), "~t[retention.ms: 50 -> -1 (default)]");
+  CHECK_CONTAINS(summary(), "+u[partitions: 1][cleanup.policy: compact][min.compaction.lag.ms: 50]");
+  actual.topics["t"].overrides = {{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "50"}};
+  CAF_CHECK(!summary().contains("~t"));
+  desired.topics["u"].configs["retention.ms"] = "60";
+  CHECK_CONTAINS(summary(), "+u[partitions: 1][retention.ms: 60]+");
+}
+
+CAF_TEST(uploads do not begin only because the file omits their config) {
+  actual.topics["t"].defaults["remote.log.copy.disable"] = "false";
+  actual.topics["t"].overrides["remote.log.copy.disable"] = "true";
+  CHECK_CONTAINS(summary(), "would be uploaded");
+  desired.topics["t"].configs["remote.log.copy.disable"] = "false";
+  CAF_CHECK_EQUAL(summary(), "~t[remote.log.copy.disable: true -> false]");
 }
 
 CAF_TEST(inputs with different partition counts are pointed out for an unknown type) {
