@@ -3,7 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/operations/actor/actor_moves.hpp"
-#include "actors/operations/actor_traits.hpp"
+#include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
@@ -135,12 +135,11 @@ bool has_letters_to_send(const replay_arguments& arguments, admin_client& admin)
 }
 
 operations::discard_list overwrite_warnings(const replay_arguments& arguments, admin_client& admin) {
-  if (!operations::writes_rows(operations::read_traits(admin, arguments.name))
-      || !has_letters_to_send(arguments, admin))
+  const auto places = operations::overwritten_by_replay(admin, arguments.name);
+  if (places.empty() || !has_letters_to_send(arguments, admin))
     return {};
-  return {
-      "Actor '" + arguments.name
-      + "' writes to another system. Where it keeps one row for each key, a replayed record overwrites any later one."};
+  return {"The records reach " + strings::join(places, ", ")
+          + ". Where only one row is kept for each key, a replayed record overwrites any later one."};
 }
 
 void warn_of_late_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
@@ -213,7 +212,7 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
   replay->add_flag("--skip", replay.arguments->options.skips,
                    "Send nothing, and let no later replay send these letters. They stay in their topic");
   replay->add_flag("-y,--yes", replay.arguments->is_confirmed,
-                   "Do not ask, although the letters of a sink may overwrite newer rows");
+                   "Do not ask, although the letters may overwrite newer rows");
   for (const auto& added : {rescale, rename})
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
   for (const auto& added : {rescale, rename})

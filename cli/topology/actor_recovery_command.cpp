@@ -117,11 +117,11 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   if (plan->unverified_role
       && admin_requests::find_actor(admin, arguments.name).transform(may_have_changelog).value_or(true))
     return report(to, metadata::unowned_topic_error(arguments.name, *plan->unverified_role));
+  std::ranges::copy(plan->risks, std::back_inserter(plan->warnings));
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
-  if (plan->repeats_failed_asks && !arguments.is_forced)
-    return report(to, "nothing was changed, because asks could take effect although their callers were told that they "
-                      "had failed; --force accepts that");
+  if (!plan->risks.empty() && !arguments.is_forced && !arguments.only_shows)
+    return report(to, "nothing was changed, because the rebuilt state could be wrong; --force accepts that");
   if (plan->may_reorder)
     to.err << "note: if a key has records in several partitions, as after a rescale or with clients that partition "
               "differently, they are merged by time. That is their former order only if their times ascend\n";
@@ -180,8 +180,7 @@ void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
                             ->add_flag("--keep-offsets", reset.arguments->keeps_offsets,
                                        "Continue at the committed offsets, with empty stores")
                             ->excludes(where);
-  auto* force = reset->add_flag("--force", reset.arguments->is_forced,
-                                "Also if the actor no longer knows all the asks that have failed");
+  auto* force = reset->add_flag("--force", reset.arguments->is_forced, "Also if the rebuilt state could be wrong");
   reset.arguments->selection.add_to(*reset.app, {where, keeps_offsets, force});
   reset->add_flag("-y,--yes", reset.arguments->is_confirmed, "Discard the state without asking");
 }

@@ -2,7 +2,9 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
+#include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -119,23 +121,46 @@ void note_start_of_state(client::offset_map& commits) {
   }
 }
 
-std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
-  std::vector<std::string> warnings;
-  for (const auto& input : actor.inputs)
-    if (auto starts = admin.list_offsets(input, admin_client::earliest); !starts)
-      warnings.push_back("it is unknown whether topic '" + input
-                         + "' still has the records to rebuild the state: " + starts.error().detail);
-    else if (std::ranges::any_of(*starts, [](const auto& first) { return first.second > offset{0}; }))
-      warnings.push_back("the oldest records of topic '" + input
-                         + "' are deleted, so the state cannot be rebuilt from it");
+void note_dropped_calls(admin_client& admin, const metadata::actor_definition& actor, actor_reset& plan) {
   if (std::ranges::any_of(admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{}),
                           [&](const auto& host) {
                             return (host.has_tasks || known_traits(actor, {host}).value_or(handler_traits{}).has_tasks)
                                    && std::ranges::count(host.types, actor.type) > 0;
                           }))
-    warnings.emplace_back(
+    plan.warnings.emplace_back(
         "open calls are dropped, and records that are read again call their tasks again, with new ids");
-  return warnings;
+}
+
+/// For a plan that deletes the changelog. `rebuilds`: it reads the inputs again.
+void note_missing_inputs(admin_client& admin, const metadata::actor_definition& actor, bool rebuilds,
+                         actor_reset& plan) {
+  const auto has_records = [](const auto& offsets) {
+    return std::ranges::any_of(offsets, [](const auto& one) { return one.second > offset{0}; });
+  };
+  const auto has_state = admin.list_offsets(plan.changelog->name, admin_client::latest).transform(has_records);
+  auto& notes = rebuilds && has_state.value_or(true) ? plan.risks : plan.warnings;
+  for (const auto& input : actor.inputs)
+    if (auto starts = admin.list_offsets(input, admin_client::earliest); !starts)
+      plan.warnings.push_back("it is unknown whether topic '" + input
+                              + "' still has the records to rebuild the state: " + starts.error().detail);
+    else if (has_records(*starts))
+      notes.push_back("the oldest records of topic '" + input
+                      + "' are deleted, so the state cannot be rebuilt from it");
+    else if (is_compacted_topic(admin, input).value_or(false))
+      notes.push_back("topic '" + input + "' is compacted, so it may lack records that have built the state");
+}
+
+/// For a plan that reads the inputs again.
+result<void> note_repeated_outputs(admin_client& admin, actor_reset& plan) {
+  auto receivers = receivers_of(admin, plan.name);
+  if (!receivers && admin_requests::is_unavailable(receivers.error()))
+    return fail(std::move(receivers));
+  for (const auto& one : receivers.value_or(std::vector<repeat_receiver>{}))
+    if (one.name == plan.name)
+      plan.risks.emplace_back("its outputs can come back to it, so it would get each of those twice");
+    else
+      plan.warnings.push_back("actor '" + one.name + "' gets the results of these inputs a second time");
+  return {};
 }
 
 /// For a plan that moves the offsets. Only the latest runs of failed asks are remembered.
@@ -148,10 +173,9 @@ void note_forgotten_asks(admin_client& admin, actor_reset& plan) {
     const auto start = starts->second.find(input.partition);
     if (start == starts->second.end() || start->second >= offset{runs.begin()->first})
       continue;
-    plan.repeats_failed_asks = true;
-    plan.warnings.push_back("asks that failed before " + input.to_string() + " offset "
-                            + std::to_string(runs.begin()->first)
-                            + " are no longer known, and may take effect when they are read again");
+    plan.risks.push_back("asks that failed before " + input.to_string() + " offset "
+                         + std::to_string(runs.begin()->first)
+                         + " are no longer known, and may take effect when they are read again");
   }
 }
 
@@ -210,11 +234,15 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   if (auto known = target->is_placed || plan.changelog ? result<void>{} : check_commits_are_an_actors(admin, name);
       !known)
     return fail(std::move(known));
-  if (plan.changelog)
-    std::ranges::move(reset_warnings(admin, actor), std::back_inserter(plan.warnings));
+  const auto reads_again = where && where->where != admin_requests::start_point::kind::end && !actor.inputs.empty();
+  if (plan.changelog) {
+    note_missing_inputs(admin, actor, reads_again, plan);
+    note_dropped_calls(admin, actor, plan);
+  }
   if (where)
     note_forgotten_asks(admin, plan);
-  const auto reads_again = where && where->where != admin_requests::start_point::kind::end && !actor.inputs.empty();
+  if (auto noted = reads_again && target->is_placed ? note_repeated_outputs(admin, plan) : result<void>{}; !noted)
+    return fail(std::move(noted));
   if (reads_again && writes_rows(read_traits(admin, actor)))
     plan.warnings.emplace_back("the actor writes its input to the other system again, so a table that it appends to "
                                "gets each row twice unless you empty it first");

@@ -20,7 +20,7 @@ struct actor_reset {
   std::vector<metadata::topic_role> emptied_roles{};
   /// One with records that are not known to be the actor's, but that it could go on using; see topic_standing.
   std::optional<metadata::topic_role> unverified_role{};
-  bool repeats_failed_asks = false; ///< it reads asks again of which it no longer knows whether they have failed
+  std::vector<std::string> risks{}; ///< why the rebuilt state would be wrong; the user must accept that explicitly
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

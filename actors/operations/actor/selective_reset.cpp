@@ -16,7 +16,6 @@
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/placement/homes.hpp"
-#include "runtime/worker/progress/actor_graph.hpp"
 #include "runtime/worker/rescale/rescalable.hpp"
 #include "runtime/worker/rescale/row_owner.hpp"
 
@@ -70,20 +69,6 @@ result<handler_traits> check_resettable(admin_client& admin, const metadata::act
   if (const auto traits = known_traits(actor, *workers))
     return *traits;
   return fail(errc::not_found, "no running node reports what its type " + actor.type + " does");
-}
-
-result<std::vector<repeat_receiver>> receivers_of(admin_client& admin, const std::string& name) {
-  return admin_requests::list_actors(admin).transform([&](const admin_requests::actors_by_name& actors) {
-    worker::actor_graph graph;
-    for (const auto& [other, actor] : actors)
-      graph.add({.name = other, .inputs = actor.inputs, .outputs = actor.outputs, .tables = actor.tables});
-    std::vector<repeat_receiver> receivers;
-    for (const auto* one : graph.downstream_of(name))
-      receivers.push_back({one->name, actors.at(one->name).type});
-    if (!graph.outputs_in_cycle(name).empty())
-      receivers.push_back({name, actors.at(name).type});
-    return receivers;
-  });
 }
 
 // --- the inputs ---
@@ -252,14 +237,6 @@ key_set keys_without_inputs(const application_support::committed_state& state, c
   return keys;
 }
 
-result<bool> is_compacted_input(admin_client& admin, const std::string& topic) {
-  return admin.describe_configs({.name = topic}).transform([](const auto& configs) {
-    return std::ranges::any_of(configs, [](const auto& one) {
-      return one.name == "cleanup.policy" && one.value.value_or("").find("compact") != std::string::npos;
-    });
-  });
-}
-
 /// Of `keys`, those that may have had records in a truncated partition of the topic.
 key_set keys_in_truncated(const handled_inputs& inputs, const std::string& topic, const key_set& keys,
                           bool has_strays) {
@@ -291,7 +268,7 @@ result<void> check_for_gaps(admin_client& admin, selective_reset& plan,
       problems.push_back("earlier inputs of " + list_of_keys(affected) + " may be gone, because " + reason);
   };
   for (const auto& topic : plan.actor.inputs) {
-    auto is_compacted = is_compacted_input(admin, topic);
+    auto is_compacted = is_compacted_topic(admin, topic);
     if (!is_compacted)
       return fail(std::move(is_compacted));
     note_gap(*is_compacted ? keys : keys_in_truncated(*plan.inputs, topic, keys, has_strays),

@@ -7,6 +7,7 @@
 
 #include "actors/admin_client/start_point.hpp"
 #include "actors/operations/actor/handled_inputs.hpp"
+#include "actors/operations/actor/repeats.hpp"
 
 namespace troupe::operations {
 
@@ -25,11 +26,6 @@ struct reset_selection {
 
   bool filters_inputs() const { return !conditions.empty() || from || until; }
   bool is_empty() const { return keys.empty() && !filters_inputs(); }
-};
-
-struct repeat_receiver {
-  std::string name;
-  std::string type;
 };
 
 struct selective_reset {

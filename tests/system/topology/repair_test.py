@@ -258,6 +258,10 @@ def a_key_whose_inputs_may_be_gone_is_refused(broker):
     write(broker, "compacted", [1])
     wait(broker, "compacted")
     check_contains(broker.refused("actor", "reset", "compacted", "--key", "ada", "--yes"), "is compacted")
+    check_contains(broker.refused("actor", "reset", "compacted", "--yes"), "is compacted", "--force")
+    check_contains(broker.refused("actor", "reset", "short", "--yes"), "cannot be rebuilt", "--force")
+    check_equal(seen(broker, "short")["ada"], "+2", "the state after a refused reset")
+    broker.run("actor", "reset", "short", "--yes", "--force")
 
 
 @cases.case
@@ -342,6 +346,8 @@ def state_in_a_cycle_is_refused(broker):
     write(broker, "looped", [1])
     wait(broker, "looped")
     check_contains(broker.refused("actor", "reset", "looped", "--key", "ada", "--yes"), "can come back to it")
+    check_contains(broker.refused("actor", "reset", "looped", "--yes"), "can come back to it", "actor 'back' gets")
+    broker.run("actor", "reset", "looped", "--to", "end", "--yes")
 
 
 @cases.case
