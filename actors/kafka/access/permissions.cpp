@@ -2,8 +2,10 @@
 
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "runtime/metadata/configs/failed_jobs_topic.hpp"
+#include "runtime/metadata/copied_records.hpp"
 #include "runtime/metadata/permission_text.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/wire/error_code.hpp"
 
@@ -23,10 +25,22 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
   };
   if (resource != acl_resource::topic || (operation != acl_operation::read && operation != acl_operation::write))
     return allows(name);
-  // A broker has copied failed jobs there by itself, which must not show them to more clients.
+  // Troupe has copied records there by itself, which must not open them to more clients.
   auto decide = [&] {
-    const auto* read = operation == acl_operation::read ? image_->find_topic(name) : nullptr;
-    return allows(name) && (read == nullptr || std::ranges::all_of(metadata::failed_jobs_sources(*read), allows));
+    const auto* topic = image_->find_topic(name);
+    if (const auto is_allowed = allows(name); !is_allowed || topic == nullptr)
+      return is_allowed;
+    if (operation == acl_operation::read && !std::ranges::all_of(metadata::failed_jobs_sources(*topic), allows))
+      return false;
+    const auto inputs = metadata::inputs_copied_into(*image_, topic->configs);
+    const security::authorizer only_acls{{}, false};
+    if (inputs.empty() || only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
+      return true;
+    // No ACL applies to it. The actor itself writes NAME-failed, and may only read its inputs.
+    const auto needed = name.ends_with(role_name(metadata::topic_role::failed)) ? acl_operation::read : operation;
+    return std::ranges::all_of(inputs, [&](std::string_view input) {
+      return node->authorize(image_->security(), environment_->principal, needed, resource, input, request);
+    });
   };
   auto& grants = operation == acl_operation::read ? environment_->readable : environment_->writable;
   return grants.allows(image_->version(), environment_->principal, name, decide);

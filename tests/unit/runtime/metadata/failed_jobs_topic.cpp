@@ -59,6 +59,21 @@ CAF_TEST(every group id has a valid topic name of its own) {
   CAF_CHECK_EQUAL(topics.size(), groups.size());
 }
 
+CAF_TEST_FIXTURE_SCOPE(upload_tests, finalized_fixture)
+
+CAF_TEST(failed jobs stay out of the object store if their topic does) {
+  const std::string key = "remote.log.copy.disable";
+  create("public");
+  create("private");
+  CAF_REQUIRE(change(resource_kind::topic, "private", {{key, config_operation::set, "true"}}) == errc::none);
+  const auto open = prepare("a", "public");
+  CAF_CHECK(!image().find_topic(open)->configs.contains(key));
+  const auto name = prepare("b", "private");
+  CAF_CHECK_EQUAL(image().find_topic(name)->configs.at(key), "true");
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
+
 CAF_TEST_FIXTURE_SCOPE(upgrade_tests, unfinalized_fixture)
 
 CAF_TEST(a worker keeps its failed jobs from the moment that the upgrade is finalized) {

@@ -1,0 +1,16 @@
+// The topics into which Troupe copies records by itself: NAME-failed, NAME-replay and GROUP-failed. A copy is no more
+// public than its original.
+#pragma once
+
+#include "runtime/metadata/image.hpp"
+
+namespace troupe::metadata {
+
+/// If these are the configs of an actor's NAME-failed or NAME-replay, the inputs of that actor. The views are into
+/// `image`.
+std::vector<std::string_view> inputs_copied_into(const metadata_image& image, const config_overrides& configs);
+
+/// The configs of a new topic. If it takes copies from a topic that stays out of the object store, so does it.
+config_overrides with_uploads_of_originals(const metadata_image& image, config_overrides configs);
+
+} // namespace troupe::metadata
