@@ -17,6 +17,7 @@ namespace {
 
 constexpr int rocksdb_open_files_max = 256;
 constexpr double rocksdb_bloom_bits = 10;
+constexpr double rocksdb_buffer_bloom_share = 0.02;
 
 /// Frees the message, which is null after a success.
 std::optional<error> take_rocksdb_error(const rocksdb_library& rocks, char* message) {
@@ -93,11 +94,21 @@ public:
     const std::lock_guard lock{mutex_};
     if (!database_)
       return;
+    if (!has_failed_)
+      flush();
     note({errc::shutting_down, "it is closed"});
     close_database_(std::exchange(database_, nullptr));
   }
 
 private:
+  /// The next open would otherwise insert the whole log again. If this fails, it still can.
+  void flush() {
+    const rocksdb_ptr<rocksdb_flushoptions_t> options{rocks_.flushoptions_create(), rocks_.flushoptions_destroy};
+    char* message = nullptr;
+    rocks_.flush(database_, options.get(), &message);
+    rocks_.free(message);
+  }
+
   template <class Operation>
   void use(const Operation& operation) {
     const std::lock_guard lock{mutex_};
@@ -222,6 +233,8 @@ private:
     rocks_.options_set_create_if_missing(options, 1);
     rocks_.options_set_write_buffer_size(options,
                                          std::clamp<std::size_t>(cache_bytes_ / 16, limits::mib, 32 * limits::mib));
+    rocks_.options_set_memtable_prefix_bloom_size_ratio(options, rocksdb_buffer_bloom_share);
+    rocks_.options_set_memtable_whole_key_filtering(options, 1);
     rocks_.options_set_compression(options, rocksdb_lz4_compression);
     rocks_.options_set_level_compaction_dynamic_level_bytes(options, 1);
     rocks_.options_set_max_open_files(options, rocksdb_open_files_max);

@@ -21,7 +21,9 @@
   X(writebatch_delete) X(create_iterator) X(iter_destroy) X(iter_seek) X(iter_next) X(iter_valid) X(iter_key) \
   X(iter_value) X(iter_get_error) X(options_set_max_manifest_file_size) X(get_latest_sequence_number) \
   X(compactoptions_create) X(compactoptions_destroy) X(compactoptions_set_bottommost_level_compaction) \
-  X(compactoptions_set_exclusive_manual_compaction) X(compact_range_opt) X(cancel_all_background_work)
+  X(compactoptions_set_exclusive_manual_compaction) X(compact_range_opt) X(cancel_all_background_work) \
+  X(flush) X(flushoptions_create) X(flushoptions_destroy) X(options_set_memtable_prefix_bloom_size_ratio) \
+  X(options_set_memtable_whole_key_filtering)
 // clang-format on
 
 namespace troupe::worker {
