@@ -34,8 +34,10 @@ public:
   void operator()(const message& input, context& in) const {
     const auto due_ms = std::max<std::int64_t>(start_ms(input, in), 0) + options_->after.count();
     // Timers of the same time fire in the order of their keys.
-    const auto key = std::to_string(due_ms) + ' ' + std::string{input.topic()} + '-' + std::to_string(input.partition())
-                     + ' ' + strings::zero_padded(std::to_string(input.offset()), 15);
+    auto key = std::to_string(due_ms) + ' ' + std::string{input.topic()} + '-' + std::to_string(input.partition()) + ' '
+               + strings::zero_padded(std::to_string(input.offset()), 15);
+    while (envelopes(in).get(key)) // offsets repeat after a replay, and in a topic that was created again
+      key += '+';
     const auto copy = input.forwarded();
     record::batch_builder batch;
     CHECK(batch

@@ -324,6 +324,10 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   if (scope != topology::plan_scope::everything)
     return {};
   config::append(made.warnings, std::move(review->notes));
+  for (const auto& [name, actor] : actual.actors) // an interrupted rescale or reset leaves it so
+    if (actor.paused && plan.desired.actors.contains(name))
+      made.warnings.push_back(
+          {{}, "actor '" + name + "' is paused", "it stays so until `troupe actor resume " + name + '`', true});
   return mark_inherited_state(plan.admin, plan.desired, actual, planned);
 }
 

@@ -18,7 +18,7 @@ const input_mark& committed_mark_of(const call_settings& settings, const message
   return found != settings.marks->end() ? found->second : none;
 }
 
-/// The header has no meaning in another topic, to which a handler may have copied it.
+/// The header has no meaning in another topic, to which a client may have copied it.
 arrival arrival_of_replay(const call_state& state, const message& input) {
   const auto& settings = state.settings;
   const auto words = strings::split(input.header(replay_header).value_or(""), ' ');

@@ -7,6 +7,7 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/state/run_id.hpp"
 
 #include <troupe/application.hpp>
@@ -294,6 +295,8 @@ void context::send(std::string_view topic, const outgoing_message& what) {
   auto record = worker::to_record(what);
   if (state_->record != nullptr)
     pass_trace(*state_->record, record);
+  // If an output with this header came back to the input, other actors would skip it as a replay.
+  std::erase_if(record.headers, [](const client::new_header& one) { return one.key == worker::replay_header; });
   state_->causes.mark(*state_, record);
   state_->time().outputs.apply(*state_, topic, record);
   if (state_->record != nullptr)

@@ -60,6 +60,14 @@ def check_counts(broker, name):
 
 
 @cases.case
+def a_replay_asks_before_it_overwrites_the_newer_values_of_a_compacted_topic(broker):
+    make_letters(broker, "latest", STATELESS)
+    broker.run("topic", "alter", "latest-out", "--option", "cleanup.policy=compact", "--yes")
+    check_contains(broker.refused("actor", "replay", "latest"), "topic 'latest-out'", "--yes")
+    check_contains(broker.run("actor", "replay", "latest", "--yes").out, f"sent {len(KEYS)} dead letters")
+
+
+@cases.case
 def an_actor_without_state_follows_its_growing_input(broker):
     make_letters(broker, "plain", STATELESS)
     check_replay(broker, "plain")
@@ -190,6 +198,55 @@ def waiting_letters_follow_a_rename_and_do_not_reach_a_new_actor_of_the_old_name
     for name in ("first", "second"):
         broker.run("actor", "wait", name, deadline_s=90)
         check_counts(broker, name)
+
+
+@cases.case
+def the_output_of_a_replayed_record_is_no_replay(broker):
+    make_letters(broker, "relay", "function handle(record) BUG troupe.send('@-out', record) end")
+    broker.run("actor", "replay", "relay", deadline_s=90)
+    expect(lambda: len(committed(broker, "relay-out")), 2 * len(KEYS), "the outputs")
+    check("troupe.replay" not in broker.consume("relay-out", "--json").out, "an output has the header of a replay")
+
+
+@cases.case
+def a_replayed_letter_displaces_no_waiting_record_of_a_delay(broker):
+    def deploy_delay(field):
+        text = f"""
+            topic = [{{name = "mail"}}, {{name = "mail-out"}}, {{name = "mail-dead"}}]
+            [[actor]]
+            name = "mailer"
+            type = "delay"
+            inputs = ["mail"]
+            outputs = ["mail-out"]
+            dead_letter_topic = "mail-dead"
+            options.time = "{field}"
+            """
+        (broker.folder / "mailer.toml").write_text(text)
+        broker.run("apply", broker.folder / "mailer.toml", deadline_s=90)
+
+    deploy_delay("at")
+    broker.produce("mail", [json.dumps({field: "2090-01-01T00:00:00Z"}) for field in ("at", "due")])
+    expect(lambda: len(committed(broker, "mail-dead")), 1, "the dead letters")
+    deploy_delay("due")
+    broker.run("actor", "replay", "mailer", deadline_s=90)
+    expect(lambda: broker.run("actor", "get", "mailer", code=None).out.count("2090"), 2, "the waiting records")
+    broker.run("actor", "pause", "mailer")
+    check_contains(broker.run("plan", broker.folder / "mailer.toml").err, "`troupe actor resume mailer`")
+
+
+@cases.case
+def the_topics_of_copies_are_no_more_public_than_the_input(_):
+    settings = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "allow_scripts": "true"}
+    settings |= {"super_users": "User:native", "group_initial_rebalance_delay_ms": 0}
+    with node.Node(process.workdir("replay-open"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as broker:
+        make_letters(broker, "pay", STATELESS)
+        broker.run("topic", "alter", "pay-in", "--option", "remote.log.copy.disable=true", "--yes")
+        check_replay(broker, "pay")
+        check_contains(broker.run("topic", "describe", "pay-replay").out, "remote.log.copy.disable")
+        broker.consume("pay-replay")
+        broker.run("acl", "add", "--user", "alice", "--operation", "all", "--topic", "pay-in")
+        check_contains(broker.consume("pay-replay", code=1).err, "Read")
+        check_contains(broker.produce("pay-replay", ["forged"], code=1).err, "needs Write")
 
 
 @cases.case
