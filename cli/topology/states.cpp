@@ -179,13 +179,10 @@ struct cluster_state_reader {
         });
   }
 
-  /// A user who may not read it gets the defaults for dead letters and tables from the next plan, which sees the
-  /// topic's configs.
+  /// A user who may not read it gets the default for dead letters from the next plan, which sees the topic's configs.
   result<void> read_default_retention() {
     auto is_missing = [&](const auto& name) { return desired.topics.contains(name) && !state.topics.contains(name); };
-    auto lacks_table = [&](const auto& actor) { return std::ranges::any_of(actor.second.tables, is_missing); };
-    if (std::ranges::none_of(desired.dead_letter_topics, is_missing)
-        && std::ranges::none_of(desired.actors, lacks_table))
+    if (std::ranges::none_of(desired.dead_letter_topics, is_missing))
       return {};
     const auto brokers = admin.describe_cluster().value_or(admin_client::cluster_info{}).brokers;
     if (brokers.empty())

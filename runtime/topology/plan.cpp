@@ -3,6 +3,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_secrets.hpp"
 #include "runtime/metadata/partition_growth.hpp"
+#include "runtime/metadata/table_retention.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/topology/actor_defaults.hpp"
@@ -79,8 +80,8 @@ bool is_former_name(const desired_state& desired, const std::string& actor) {
 
 class resource_planner {
 public:
-  resource_planner(const desired_state& desired, const cluster_state& actual, plan_scope scope, plan& into)
-      : desired_(desired), actual_(actual), scope_(scope), plan_(into) {
+  resource_planner(const desired_state& desired, const cluster_state& actual, plan_scope scope, bool prunes, plan& into)
+      : desired_(desired), actual_(actual), scope_(scope), prunes_(prunes), plan_(into) {
     for (auto check : {check_definitions, check_broker_limits})
       for (auto& one : check(desired, actual)) {
         refused_.emplace(one.kind, one.name);
@@ -137,30 +138,21 @@ private:
     return topic;
   }
 
-  /// A table is read again at each start, so it must keep each key's last record. Compaction spares what retention
-  /// would have kept. A topic that exists without compaction may have records without a key, and so keeps everything.
-  desired_topic with_table_retention(const std::string& name, desired_topic topic, const std::string& default_ms,
-                                     const topic_state* existing) const {
+  bool is_table(const std::string& name) const {
     const auto reads_it = [&](const auto& one) { return std::ranges::contains(one.second.tables, name); };
-    const auto is_set = [&](const char* key) { return topic.configs.contains(key); };
-    if ((std::ranges::none_of(desired_.actors, reads_it) && std::ranges::none_of(actual_.actors, reads_it))
-        || std::ranges::any_of(std::array{"cleanup.policy", "retention.ms", "retention.bytes"}, is_set)
-        || strings::to_number<std::int64_t>(default_ms).value_or(-1) < 0)
-      return topic;
-    const auto may_compact = existing != nullptr ? value_in(existing->overrides, "cleanup.policy") == "compact"
-                                                 : !is_set("remote.storage.enable");
-    if (may_compact)
-      topic.configs.insert({{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", default_ms}});
-    else
-      topic.configs["retention.ms"] = "-1";
-    return topic;
+    const auto stays_as_it_is = [&](const auto& one) {
+      return !is_declared(one.first) && !(prunes_ && desired_.dropped_actors.contains(one.first));
+    };
+    return std::ranges::any_of(desired_.actors, reads_it) || std::ranges::any_of(actual_.actors, [&](const auto& one) {
+             return reads_it(one) && stays_as_it_is(one);
+           });
   }
 
-  desired_topic with_default_retention(const std::string& name, const desired_topic& topic,
-                                       const topic_state* existing) const {
-    const auto default_ms =
-        existing != nullptr ? value_in(existing->defaults, "retention.ms") : actual_.default_retention_ms;
-    return with_table_retention(name, with_letter_retention(name, topic, default_ms), default_ms, existing);
+  desired_topic with_default_retention(const std::string& name, desired_topic topic,
+                                       const std::string& default_ms) const {
+    if (is_table(name) && !metadata::chooses_retention(topic.configs))
+      topic.configs["retention.ms"] = "-1";
+    return with_letter_retention(name, std::move(topic), default_ms);
   }
 
   void create(const std::string& name, const desired_topic& wanted) {
@@ -177,7 +169,7 @@ private:
       what.details.push_back("partitions: " + std::to_string(wanted.partitions));
     if (wanted.replication_factor > 0)
       what.details.push_back("replication factor: " + std::to_string(wanted.replication_factor));
-    auto completed = with_default_retention(name, wanted, nullptr);
+    auto completed = with_default_retention(name, wanted, actual_.default_retention_ms);
     for (auto& [key, value] : completed.configs)
       what.details.push_back(key + ": " + value);
     plan_.changes.push_back({std::move(what), create_topic{std::move(completed)}});
@@ -203,7 +195,8 @@ private:
   }
 
   void configure(const std::string& name, const desired_topic& wanted, const topic_state& existing) {
-    auto changes = difference(existing.overrides, with_default_retention(name, wanted, &existing).configs);
+    auto changes = difference(
+        existing.overrides, with_default_retention(name, wanted, value_in(existing.defaults, "retention.ms")).configs);
     if (scope_ != plan_scope::everything)
       std::erase_if(changes, [](auto& one) { return !one.second; });
     change what{change_action::update, "topic", name};
@@ -480,6 +473,7 @@ private:
   const desired_state& desired_;
   const cluster_state& actual_;
   plan_scope scope_;
+  bool prunes_;
   plan& plan_;
   std::set<std::pair<std::string, std::string>> refused_; ///< kind and name
 };
@@ -536,7 +530,7 @@ plan make_plan(const desired_state& desired, const cluster_state& actual, plan_s
     return made;
   auto dropped = topics_to_prune(desired, actual);
   if (scope != plan_scope::placement) {
-    resource_planner resources{desired, actual, scope, made};
+    resource_planner resources{desired, actual, scope, prune, made};
     resources.plan_topics();
     resources.plan_actors();
   }

@@ -13,6 +13,7 @@
 #include "runtime/metadata/controller/declaration_control.hpp"
 #include "runtime/metadata/controller/output_retention.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/table_retention.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 
@@ -414,8 +415,10 @@ error config_control::alter_actor(const altered_resource& wanted) {
   }
   if (*after == owner.current)
     return {};
-  if (image().level() >= metadata_level::retention_from_write)
+  if (image().level() >= metadata_level::retention_from_write) {
     add(output_retention_records(image(), *after));
+    add(table_retention_records(image(), owner.current, *after));
+  }
   add({actor_record{wanted.name, {after->begin(), after->end()}}});
   declaration_control{into()}.end_grants(wanted.name, owner.current, *after);
   return {};

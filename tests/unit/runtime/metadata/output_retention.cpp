@@ -78,4 +78,14 @@ CAF_TEST(the outputs of existing actors get it when the upgrade is finalized) {
   CAF_CHECK(counts_from_write("output") && counts_from_write("later"));
 }
 
+CAF_TEST(a new table keeps its records unless its topic says otherwise) {
+  finalize();
+  spread("rows", {1});
+  replace(resource_kind::topic, "output", {{"cleanup.policy", "compact"}});
+  replace(resource_kind::actor, "b", {{"type", "lua"}, {"inputs", "input"}, {"tables", "rows,output"}});
+  CAF_CHECK_EQUAL(image().find_topic("rows")->configs.at("retention.ms"), "-1");
+  for (const auto* name : {"input", "output"})
+    CAF_CHECK(!image().find_topic(name)->configs.contains("retention.ms"));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

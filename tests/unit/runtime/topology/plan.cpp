@@ -240,16 +240,23 @@ CAF_TEST(a dead letter topic keeps 30 days unless the file or a longer default s
 }
 
 CAF_TEST(a table keeps its rows unless the file says otherwise) {
-  actual.default_retention_ms = "50";
   desired.actors["a"] = {"a", "copy", {"other"}};
   desired.actors["a"].tables = {"t", "u"};
   desired.topics["other"] = desired.topics["u"] = {1};
   CHECK_CONTAINS(summary(), "~t[retention.ms: 50 -> -1 (default)]");
-  CHECK_CONTAINS(summary(), "+u[partitions: 1][cleanup.policy: compact][min.compaction.lag.ms: 50]");
-  actual.topics["t"].overrides = {{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "50"}};
+  CHECK_CONTAINS(summary(), "+u[partitions: 1][retention.ms: -1]");
+  actual.topics["t"].overrides = {{"retention.ms", "-1"}};
   CAF_CHECK(!summary().contains("~t"));
   desired.topics["u"].configs["retention.ms"] = "60";
   CHECK_CONTAINS(summary(), "+u[partitions: 1][retention.ms: 60]+");
+  actual.actors["a"] = desired.actors.extract("a").mapped();
+  CAF_CHECK(!summary().contains("~t"));
+  desired.dropped_actors = {"a"};
+  const auto pruning = make_plan(desired, actual, plan_scope::everything, true).changes;
+  CAF_CHECK(std::ranges::any_of(pruning, [](const auto& one) {
+    const auto& [what, how] = one;
+    return what.name == "t" && what.discards_data;
+  }));
 }
 
 CAF_TEST(uploads do not begin only because the file omits their config) {
