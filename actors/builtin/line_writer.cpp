@@ -24,10 +24,12 @@ std::optional<std::string> recorded_owner(const file_location& location) {
   });
 }
 
-/// Does nothing if the directory takes no new files, as when only the file itself is writable.
+/// False if only the file itself is writable.
+bool takes_markers(const file_location& location) {
+  return ::faccessat(location.directory().descriptor(), ".", W_OK, 0) == 0;
+}
+
 void record_owner(const file_location& location, const std::string& owner) {
-  if (::faccessat(location.directory().descriptor(), ".", W_OK, 0) != 0)
-    return;
   const auto marker = location.open(marker_of_claim(location), O_RDWR | O_CREAT | O_TRUNC).value();
   marker.check(::write(marker.descriptor(), owner.data(), owner.size()), "write");
   marker.check(::fsync(marker.descriptor()), "sync");
@@ -53,15 +55,17 @@ void line_writer::claim(const file_claim& wanted, unknown_content unknown) {
                                "or set placement = \"singleton\""};
   claim_ = wanted;
   const auto owner = recorded_owner(location_);
-  const auto is_foreign = owner && *owner != wanted.owner;
-  const auto end = is_foreign ? std::nullopt : wanted.committed(file_.status().st_ino);
-  if (end && file_.matches(*end)) {
+  // Without its marker, the file may have been shared since the last commit.
+  const auto is_foreign = owner ? *owner != wanted.owner : wanted.is_repeated && takes_markers(location_);
+  const auto size = file_.status().st_size;
+  const auto end = wanted.committed(file_.status().st_ino);
+  if (end && file_.matches(*end) && (!is_foreign || end->offset == size)) {
     file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
-  } else if (file_.status().st_size > 0 && (is_foreign || unknown == unknown_content::set_aside)) {
+  } else if (size > 0 && (is_foreign || unknown == unknown_content::set_aside)) {
     set_aside();
     return claim(wanted);
   }
-  if (owner != wanted.owner)
+  if (owner != wanted.owner && takes_markers(location_))
     record_owner(location_, wanted.owner);
 }
 

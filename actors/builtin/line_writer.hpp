@@ -23,6 +23,7 @@ struct file_claim {
   std::string owner; ///< no other writer has the same
   /// The end of that file at the owner's last commit.
   std::function<std::optional<file_mark>(std::uint64_t inode)> committed;
+  bool is_repeated = false; ///< this owner has made a claim before
 };
 
 class line_writer {

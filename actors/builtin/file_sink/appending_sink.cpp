@@ -104,9 +104,11 @@ void appending_sink::require_same_directory(context& in) const {
 
 void appending_sink::claim_file(context& in) {
   const auto is_own = appended_paths(in).get(path_).has_value();
-  if (!mark_store(in).get(owner_key))
+  const auto is_repeated = mark_store(in).get(owner_key).has_value();
+  if (!is_repeated)
     mark_store(in).put(owner_key, std::format("{} {} {}", in.name(), in.instance(), in.now()));
-  writer_->claim({*mark_store(in).get(owner_key), [in](std::uint64_t inode) mutable { return stored_mark(in, inode); }},
+  writer_->claim({*mark_store(in).get(owner_key), [in](std::uint64_t inode) mutable { return stored_mark(in, inode); },
+                  is_repeated},
                  is_own ? unknown_content::keep : unknown_content::set_aside);
   if (is_own) {
     store_mark(in, writer_->end());

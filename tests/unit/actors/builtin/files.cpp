@@ -176,6 +176,21 @@ CAF_TEST(a claim removes uncommitted lines and keeps unknown content) {
   CAF_CHECK_EQUAL(content("log.old-1") + '|' + content(), "unknown\n|1\n");
 }
 
+CAF_TEST(an owner truncates nothing once its marker is gone) {
+  std::optional<file_mark> committed;
+  const auto lookup = [&](std::uint64_t) { return committed; };
+  {
+    line_writer owner{at()};
+    owner.claim({"a", lookup});
+    owner.add("1");
+    committed = owner.sync();
+    owner.end_claim("a");
+  }
+  append("log", "2\n");
+  line_writer{at()}.claim({"a", lookup, true});
+  CAF_CHECK_EQUAL(content("log.old-1") + '|' + content(), "1\n2\n|");
+}
+
 CAF_TEST(a claim stops a writer in the middle of its batch and only its owner can end it) {
   line_writer neighbour{at()};
   neighbour.add("1");
