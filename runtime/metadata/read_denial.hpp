@@ -12,6 +12,8 @@ inline std::string read_denial_text(std::string_view topic) {
   std::string needed = "needs Read on the topic";
   if (topic.find("-failed") != std::string_view::npos)
     needed += ", and for a queue's failed jobs also on each topic in its config failed.jobs.sources";
+  if (topic.ends_with("-failed") || topic.ends_with("-replay"))
+    needed += ". An actor's topic without an ACL needs Read on the actor's inputs";
   return needed;
 }
 

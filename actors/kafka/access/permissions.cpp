@@ -34,11 +34,14 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
       return false;
     const auto inputs = metadata::inputs_copied_into(*image_, topic->configs);
     const security::authorizer only_acls{{}, false};
-    if (inputs.empty() || only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
+    if (!inputs || only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
       return true;
-    // No ACL applies to it. The actor itself writes NAME-failed, and may only read its inputs.
+    // No ACL applies to it. A source and a cluster::run() must still be able to write their letters.
+    if (inputs->empty())
+      return operation == acl_operation::write || authorize(acl_operation::alter, acl_resource::cluster, {}, request);
+    // The actor itself writes NAME-failed, and may only read its inputs.
     const auto needed = name.ends_with(role_name(metadata::topic_role::failed)) ? acl_operation::read : operation;
-    return std::ranges::all_of(inputs, [&](std::string_view input) {
+    return std::ranges::all_of(*inputs, [&](std::string_view input) {
       return node->authorize(image_->security(), environment_->principal, needed, resource, input, request);
     });
   };

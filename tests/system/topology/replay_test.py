@@ -247,6 +247,9 @@ def the_topics_of_copies_are_no_more_public_than_the_input(_):
         broker.run("acl", "add", "--user", "alice", "--operation", "all", "--topic", "pay-in")
         check_contains(broker.consume("pay-replay", code=1).err, "Read")
         check_contains(broker.produce("pay-replay", ["forged"], code=1).err, "needs Write")
+        broker.run("actor", "delete", "pay", "--yes")
+        broker.run("acl", "add", "--user", "alice", "--operation", "alter", "--cluster")
+        check_contains(broker.consume("pay-replay", code=1).err, "Read")
 
 
 @cases.case
