@@ -6,8 +6,10 @@ the start of a produce until a read_committed fetch returns the result. Every ke
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import json
+import math
 import pathlib
 import statistics
 import subprocess
@@ -35,7 +37,15 @@ function handle(record, state)
   troupe.send("t{next}", record.key, state)
 end'''
 """
-COLUMNS = ["CPU s for a million", "Memory, MB", "CPU % at 1,000/s", "One stage, ms", "Three stages, ms"]
+COLUMNS = [
+    "CPU s for a million",
+    "Memory, MB",
+    "CPU % at 200/s",
+    "CPU % at 1,000/s",
+    "Latency at 1,000/s, ms",
+    "Lone record, ms",
+    "Through three stages, ms",
+]
 
 
 @contextlib.contextmanager
@@ -74,7 +84,7 @@ SYSTEMS = {
 class Job:
     def __init__(self, broker, pids, stages):
         self.broker, self.pids, self.output = broker, pids, f"t{stages}"
-        self.connection = broker.connect(60)
+        self.connection, self.reader = broker.connect(60), broker.connect(60)
         self.rounds, self.offset = 0, 0
         self.each_key = [self.orders([key]) for key in range(KEYS)]
         self.all_keys = self.orders(range(KEYS))
@@ -89,12 +99,15 @@ class Job:
         check_equal(self.connection.produce("t0", 0, batch)[0], 0, "the error of a produce")
 
     def receive(self, count):
-        deadline = time.monotonic() + 300
-        while count > 0:
-            check(time.monotonic() < deadline, f"{count} results are missing")
-            for batch in self.connection.fetch(self.output, 0, self.offset, 1000, read_committed=True)[2]:
+        """Returns when each result came."""
+        deadline, times = time.monotonic() + 300, []
+        while len(times) < count:
+            check(time.monotonic() < deadline, f"{count - len(times)} results are missing")
+            for batch in self.reader.fetch(self.output, 0, self.offset, 1000, read_committed=True)[2]:
                 self.offset = batch.next_offset
-                count -= 0 if batch.attributes & 0x20 else batch.count  # a transaction's marker is no result
+                if not batch.attributes & 0x20:  # a transaction's marker is no result
+                    times += [time.monotonic()] * batch.count
+        return times
 
     def cpu_seconds(self):
         return sum(map(process.cpu_seconds, self.pids))
@@ -108,15 +121,28 @@ class Job:
         self.rounds += rounds
         return (self.cpu_seconds() - before) * 1e6 / (rounds * KEYS)
 
-    def steady(self, seconds):
-        """Returns the percentage of a core at 1,000 records a second, each in a request of its own."""
-        before, began = self.cpu_seconds(), time.monotonic()
-        for number in range(seconds * KEYS):
-            time.sleep(max(0, began + number / KEYS - time.monotonic()))
+    def send_paced(self, rate, seconds):
+        """Sends each record in a request of its own, in whole rounds of the keys. Returns when each was sent."""
+        rounds, began, times = math.ceil(rate * seconds / KEYS), time.monotonic(), []
+        for number in range(rounds * KEYS):
+            time.sleep(max(0, began + number / rate - time.monotonic()))
+            times.append(time.monotonic())
             self.send(self.each_key[number % KEYS])
-        self.receive(seconds * KEYS)
-        self.rounds += seconds
+        self.rounds += rounds
+        return times
+
+    def steady(self, rate, seconds):
+        """Returns the percentage of a core."""
+        before, began = self.cpu_seconds(), time.monotonic()
+        self.receive(len(self.send_paced(rate, seconds)))
         return 100 * (self.cpu_seconds() - before) / (time.monotonic() - began)
+
+    def steady_latency_ms(self, seconds):
+        """The median at 1,000 records a second."""
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            received = pool.submit(self.receive, seconds * KEYS)
+            sent = self.send_paced(KEYS, seconds)
+            return 1000 * statistics.median(end - start for start, end in zip(sent, received.result(), strict=True))
 
     def latency_ms(self, samples):
         """The pauses have no common period with a commit interval."""
@@ -146,9 +172,10 @@ def measure(start, options):
             if stages == 1:
                 figures.append(job.backlog(options.records // KEYS))
                 figures.append(sum(process.rss_bytes(pid, "VmHWM") for pid in pids) / 1e6)
-            job.steady(options.seconds)
+            job.steady(1000, options.seconds)
             if stages == 1:
-                figures.append(job.steady(options.seconds))
+                figures += [job.steady(rate, options.seconds) for rate in (200, 1000)]
+                figures.append(job.steady_latency_ms(options.seconds))
             figures.append(job.latency_ms(10 * options.seconds))
             job.check_totals()
     return figures
