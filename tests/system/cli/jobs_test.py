@@ -213,7 +213,7 @@ def discarded_jobs_are_counted(broker):
 @cases.case
 def a_missing_group_is_named(broker):
     queue(broker, "nameless", [0])
-    check_contains(broker.run("consume", "nameless", "--queue", "-e").err, "no --group", "--from beginning")
+    check_contains(broker.run("consume", "nameless", "--queue", "-e").err, "no --group", "starting at the first job")
 
 
 @cases.case
