@@ -86,8 +86,9 @@ def one_node_shows_the_cluster_without_adding_traffic():
             "the topic counted the console's reads",
         )
         made.member(3).kill()
-        partial = console.until(lambda body: body["errors"], "records/search", topic="t")
-        check(len(partial["records"]) == 4 and "no leader" in partial["errors"][0], partial)
+        # Until the controller has noticed, the error says that the leader cannot be reached.
+        partial = console.until(lambda body: "no leader" in "".join(body["errors"]), "records/search", topic="t")
+        check(len(partial["records"]) == 4, partial)
         console.until(
             lambda body: [(one["offline"], one["records"]) for one in body["topics"]] == [(1, None)], "topics"
         )
