@@ -27,7 +27,7 @@ constexpr std::string_view letter_origin_prefix = "troupe.origin.";
 
 bool is_of_letter(const message_header& header) {
   return header.key.starts_with(letter_origin_prefix) || header.key == "troupe.group" || header.key == "troupe.attempts"
-         || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header
+         || header.key == "troupe.error" || header.key == worker::ask_header || worker::addresses_replay(header.key)
          || header.key == worker::incarnation_header;
 }
 
@@ -203,9 +203,10 @@ struct queue_replay {
   letter_copy copy_job(const client::named_partition& to, const client::received_record& job) const {
     auto headers = job.headers();
     std::erase_if(headers, [](const auto& one) {
-      return one.key.starts_with("__dlq.errors.") || one.key == worker::replay_header;
+      return one.key.starts_with("__dlq.errors.") || worker::addresses_replay(one.key);
     });
     const auto target = worker::replay_header_value(group, to.topic, now_ms);
+    headers.push_back({worker::replayed_job_header, "true"});
     headers.push_back({worker::replay_header, target});
     return {to.topic, worker::to_record({job.key, job.value, headers, -1, to.partition.value()})};
   }

@@ -22,8 +22,8 @@ std::optional<std::string_view> header_of_input(const client::received_record& r
 
 /// A dead letter that a replay has sent back to this topic. Its original is in the topic too.
 bool is_returned_letter(const client::received_record& record, const std::string& topic) {
-  const auto words = strings::split(header_of_input(record, worker::replay_header).value_or(""), ' ');
-  return words.size() >= 3 && words[words.size() - 2] == topic;
+  const auto address = worker::parse_replay_header(header_of_input(record, worker::replay_header).value_or(""));
+  return address && address->topic == topic;
 }
 
 /// These say how a record has arrived, which is different for its copy.

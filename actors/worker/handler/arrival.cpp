@@ -21,22 +21,22 @@ const input_mark& committed_mark_of(const call_settings& settings, const message
 /// The header has no meaning in another topic, to which a client may have copied it.
 arrival arrival_of_replay(const call_state& state, const message& input) {
   const auto& settings = state.settings;
-  const auto words = strings::split(input.header(replay_header).value_or(""), ' ');
-  if (words.size() != 3)
+  const auto address = parse_replay_header(input.header(replay_header).value_or(""));
+  if (!address)
     return arrival::record;
   const auto replayed = input.header(replayed_row_header) ? arrival::replayed_row : arrival::replayed_record;
   if (is_in_replay_topic(settings, input))
     return replayed;
-  if (words[1] != input.topic()) {
-    const auto was_moved =
-        words[1] == as_input(settings, input).topic() || words[1] == metadata::repartition_topic(words[0]);
+  if (address->topic != input.topic()) {
+    const auto was_moved = address->topic == as_input(settings, input).topic()
+                           || address->topic == metadata::repartition_topic(address->group);
     return was_moved && is_repartitioned(settings, input) ? replayed : arrival::record;
   }
-  const auto is_own =
-      words[0] == settings.definition.name || committed_mark_of(settings, input).was_named(words[0], input.offset());
-  return is_own && strings::to_number<std::int64_t>(words[2]).value_or(0) >= state.reset_at_ms
-             ? replayed
-             : arrival::surplus_replay;
+  if (input.header(replayed_job_header) && !settings.definition.is_queue())
+    return arrival::surplus_replay;
+  const auto is_own = address->group == settings.definition.name
+                      || committed_mark_of(settings, input).was_named(address->group, input.offset());
+  return is_own && address->wall_ms >= state.reset_at_ms ? replayed : arrival::surplus_replay;
 }
 
 } // namespace

@@ -296,7 +296,7 @@ void context::send(std::string_view topic, const outgoing_message& what) {
   if (state_->record != nullptr)
     pass_trace(*state_->record, record);
   // If an output with this header came back to the input, other actors would skip it as a replay.
-  std::erase_if(record.headers, [](const client::new_header& one) { return one.key == worker::replay_header; });
+  std::erase_if(record.headers, [](const client::new_header& one) { return worker::addresses_replay(one.key); });
   state_->causes.mark(*state_, record);
   state_->time().outputs.apply(*state_, topic, record);
   if (state_->record != nullptr)
