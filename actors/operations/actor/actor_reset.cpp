@@ -141,12 +141,15 @@ void note_missing_inputs(admin_client& admin, const metadata::actor_definition& 
   auto& notes = rebuilds && has_state.value_or(true) ? plan.risks : plan.warnings;
   for (const auto& input : actor.inputs)
     if (auto starts = admin.list_offsets(input, admin_client::earliest); !starts)
-      plan.warnings.push_back("it is unknown whether topic '" + input
-                              + "' still has the records to rebuild the state: " + starts.error().detail);
+      notes.push_back("it is unknown whether topic '" + input
+                      + "' still has the records to rebuild the state: " + starts.error().detail);
     else if (has_records(*starts))
       notes.push_back("the oldest records of topic '" + input
                       + "' are deleted, so the state cannot be rebuilt from it");
-    else if (is_compacted_topic(admin, input).value_or(false))
+    else if (const auto is_compacted = is_compacted_topic(admin, input); !is_compacted)
+      (admin_requests::is_unavailable(is_compacted.error()) ? notes : plan.warnings)
+          .push_back("it is unknown whether topic '" + input + "' is compacted: " + is_compacted.error().detail);
+    else if (*is_compacted)
       notes.push_back("topic '" + input + "' is compacted, so it may lack records that have built the state");
 }
 

@@ -1,6 +1,7 @@
 #include "actors/operations/actor/repeats.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
@@ -28,8 +29,11 @@ result<bool> is_compacted_topic(admin_client& admin, const std::string& topic) {
   });
 }
 
-std::vector<std::string> overwritten_by_replay(admin_client& admin, const std::string& name) {
-  const auto actors = admin_requests::list_actors(admin).value_or(admin_requests::actors_by_name{});
+result<std::vector<std::string>> overwritten_by_replay(admin_client& admin, const std::string& name) {
+  const auto listed = admin_requests::list_actors(admin);
+  if (!listed)
+    return std::unexpected{listed.error()};
+  const auto& actors = *listed;
   std::set<std::string> found;
   std::set<std::string> reached{name};
   for (std::vector unvisited{name}; !unvisited.empty();) {
@@ -43,14 +47,17 @@ std::vector<std::string> overwritten_by_replay(admin_client& admin, const std::s
     if (!traits.is_stateless) // its outputs come from its state, which has the newer inputs too
       continue;
     for (const auto& output : actor->second.outputs) {
-      if (is_compacted_topic(admin, output).value_or(false))
+      const auto is_compacted = is_compacted_topic(admin, output);
+      if (!is_compacted && admin_requests::is_unavailable(is_compacted.error()))
+        return std::unexpected{is_compacted.error()};
+      if (is_compacted.value_or(false))
         found.insert("topic '" + output + '\'');
       for (const auto& [other, reader] : actors)
         if (std::ranges::contains(reader.inputs, output) && reached.insert(other).second)
           unvisited.push_back(other);
     }
   }
-  return {found.begin(), found.end()};
+  return std::vector(found.begin(), found.end());
 }
 
 } // namespace troupe::operations

@@ -17,6 +17,6 @@ result<bool> is_compacted_topic(admin_client& admin, const std::string& topic);
 
 /// The sinks and compacted topics in which an old input of the actor may replace the result of a newer one, each as
 /// "actor 'NAME'" or "topic 'NAME'". It leaves out those that the user may not see.
-std::vector<std::string> overwritten_by_replay(admin_client& admin, const std::string& name);
+result<std::vector<std::string>> overwritten_by_replay(admin_client& admin, const std::string& name);
 
 } // namespace troupe::operations
