@@ -175,7 +175,7 @@ private:
     if (open.what != upstream)
       return open.what == sources ? "it has not reached the end of its source"
              : open.what == calls ? "it has open calls"
-                                  : "it has windows or event timers that are due";
+                                  : "it has windows or event timers that are due" + describe_holdup();
     const auto& topic = open.gauges.begin()->first.topic;
     std::int64_t lag = 0;
     for (const auto& [input, gauge] : open.gauges)
@@ -184,6 +184,14 @@ private:
       else if (input.topic == topic && gauge.goal)
         lag += *gauge.goal - std::max<std::int64_t>(gauge.done.value_or(0), 0);
     return "its lag in topic '" + topic + "' is " + std::to_string(lag);
+  }
+
+  std::string describe_holdup() {
+    for (const auto& node : admin_requests::list_workers(admin_).value_or(std::vector<worker::node_report>{}))
+      for (const auto& one : node.instances)
+        if (one.actor == actor_.name && !one.waits_for.empty())
+          return ", and they wait for " + one.waits_for;
+    return {};
   }
 
   std::string open_transaction_in(const client::named_partition& input) {
