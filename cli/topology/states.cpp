@@ -93,7 +93,7 @@ struct cluster_state_reader {
         auto is_of_restore = entry.name == metadata::restored_from_key || entry.name == metadata::delete_restored_key;
         if (is_of_restore && !desired.topics.at(name).configs.contains(entry.name))
           continue; // `troupe restore` has set it, so the file does not reset it
-        const auto is_of_owner = entry.name == metadata::owner_key || metadata::is_failed_jobs_key(entry.name);
+        const auto is_of_owner = entry.name == metadata::owner_key || metadata::is_copy_record_key(entry.name);
         if (is_of_owner && !desired.topics.at(name).configs.contains(entry.name))
           continue; // it stays with the topic
         if (entry.name == metadata::retention_from_key && entry.value == metadata::retention_from_write

@@ -87,7 +87,7 @@ constexpr std::array actor_option_rows{
                  "Whether each output names its cause in the header troupe.cause, which `troupe trace` follows."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
-    actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
+    actor_choice(actor_paused_key, "false,true,by-command", "Set by `troupe actor pause`, or while a command runs."),
     actor_choice(actor_retiring_key, "false,true", "Set while `troupe actor delete` runs."),
     actor_number(actor_restart_epoch_key, "0", 0, INT64_MAX, "Raised by `troupe actor restart`."),
     actor_number(actor_incarnation_key, "0", 0, INT64_MAX, "Set by the controller, and written into dead letters."),

@@ -1,15 +1,40 @@
 #include "runtime/metadata/copied_records.hpp"
 
+#include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/topic_owner.hpp"
+
+#include <ranges>
 
 namespace troupe::metadata {
 
 namespace {
 
-std::string_view value_or_empty(const config_overrides& configs, std::string_view key) {
-  const auto found = configs.find(key);
-  return found == configs.end() ? std::string_view{} : found->second;
+/// Returns whether that has added a source.
+bool add_sources(const metadata_image& image, const auto& inputs, config_overrides& configs) {
+  auto sources =
+      std::ranges::to<std::vector<std::string>>(split_list(value_or_empty(configs, copied_from_key))
+                                                | std::views::transform([](auto one) { return std::string{one}; }));
+  const auto known = sources.size();
+  for (const auto& input : inputs) {
+    const auto of_input = sources_to_record(image, std::string{input});
+    for (const auto source : split_list(of_input))
+      if (!std::ranges::contains(sources, source))
+        sources.emplace_back(source);
+  }
+  if (sources.size() > known)
+    configs[std::string{copied_from_key}] = strings::join(sources, ",");
+  return sources.size() > known;
+}
+
+void follow_uploads_of_sources(const metadata_image& image, config_overrides& configs) {
+  constexpr std::string_view key = "remote.log.copy.disable";
+  if (std::ranges::any_of(split_list(value_or_empty(configs, copied_from_key)), [&](std::string_view name) {
+        const auto* original = image.find_topic(name);
+        return original != nullptr && to_flag(value_or_empty(original->configs, key));
+      }))
+    configs.emplace(key, "true");
 }
 
 } // namespace
@@ -25,16 +50,27 @@ std::optional<std::vector<std::string_view>> inputs_copied_into(const metadata_i
   return split_list(actor == nullptr ? "" : value_or_empty(*actor, "inputs"));
 }
 
-config_overrides with_uploads_of_originals(const metadata_image& image, config_overrides configs) {
-  constexpr std::string_view key = "remote.log.copy.disable";
-  auto originals = inputs_copied_into(image, configs).value_or(std::vector<std::string_view>{});
-  originals.append_range(split_list(value_or_empty(configs, failed_jobs_sources_key)));
-  if (std::ranges::any_of(originals, [&](std::string_view name) {
-        const auto* original = image.find_topic(name);
-        return original != nullptr && to_flag(value_or_empty(original->configs, key));
-      }))
-    configs.emplace(key, "true");
+config_overrides with_originals(const metadata_image& image, config_overrides configs) {
+  if (const auto inputs = inputs_copied_into(image, configs))
+    add_sources(image, *inputs, configs);
+  follow_uploads_of_sources(image, configs);
   return configs;
+}
+
+std::vector<record> originals_records(const metadata_image& image, const actor_definition& actor) {
+  std::vector<record> records;
+  for (const auto role : {topic_role::failed, topic_role::replay}) {
+    const auto* copies = image.find_topic(owned_topic(actor.name, role));
+    if (copies == nullptr || !is_owned(*copies) || copies->is_mirror())
+      continue;
+    auto configs = copies->configs;
+    if (add_sources(image, actor.inputs, configs))
+      follow_uploads_of_sources(image, configs);
+    for (const auto& [key, value] : configs)
+      if (value != value_or_empty(copies->configs, key))
+        records.emplace_back(topic_config_record{copies->id, key, value});
+  }
+  return records;
 }
 
 } // namespace troupe::metadata

@@ -1,8 +1,10 @@
 // The topics into which Troupe copies records by itself: NAME-failed, NAME-replay and GROUP-failed. A copy is no more
-// public than its original.
+// public than its original, so each records in copied.from every topic that its copies may come from.
 #pragma once
 
+#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/records.hpp"
 
 namespace troupe::metadata {
 
@@ -11,7 +13,11 @@ namespace troupe::metadata {
 std::optional<std::vector<std::string_view>> inputs_copied_into(const metadata_image& image,
                                                                 const config_overrides& configs);
 
-/// The configs of a new topic. If it takes copies from a topic that stays out of the object store, so does it.
-config_overrides with_uploads_of_originals(const metadata_image& image, config_overrides configs);
+/// The configs of a topic that is created or gets an owner, with the inputs of that owner as sources. If a source stays
+/// out of the object store, so does the topic.
+config_overrides with_originals(const metadata_image& image, config_overrides configs);
+
+/// Likewise for the existing topics of an actor, whose new definition may add an input.
+std::vector<record> originals_records(const metadata_image& image, const actor_definition& actor);
 
 } // namespace troupe::metadata

@@ -7,13 +7,12 @@
 namespace troupe::metadata {
 
 /// A refused fetch carries no message, and the user may not be allowed to see the topic's configs. So only the name
-/// suggests that it is a GROUP-failed; see configs/failed_jobs_topic.hpp.
+/// suggests that it holds copies; see copied_records.hpp.
 inline std::string read_denial_text(std::string_view topic) {
   std::string needed = "needs Read on the topic";
-  if (topic.find("-failed") != std::string_view::npos)
-    needed += ", and for a queue's failed jobs also on each topic in its config failed.jobs.sources";
-  if (topic.ends_with("-failed") || topic.ends_with("-replay"))
-    needed += ". An actor's topic without an ACL needs Read on the actor's inputs";
+  if (topic.contains("-failed") || topic.ends_with("-replay"))
+    needed += ". If it has a queue's failed jobs, or an actor's records and no ACL, that also needs Read on each topic "
+              "in its config copied.from";
   return needed;
 }
 

@@ -30,11 +30,13 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
     const auto* topic = image_->find_topic(name);
     if (const auto is_allowed = allows(name); !is_allowed || topic == nullptr)
       return is_allowed;
-    if (operation == acl_operation::read && !std::ranges::all_of(metadata::failed_jobs_sources(*topic), allows))
-      return false;
     const auto inputs = metadata::inputs_copied_into(*image_, topic->configs);
     const security::authorizer only_acls{{}, false};
-    if (!inputs || only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
+    if (inputs && only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
+      return true;
+    if (operation == acl_operation::read && !std::ranges::all_of(metadata::copied_from(*topic), allows))
+      return false;
+    if (!inputs)
       return true;
     // No ACL applies to it. A source and a cluster::run() must still be able to write their letters.
     if (inputs->empty())

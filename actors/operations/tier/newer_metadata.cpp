@@ -63,7 +63,7 @@ std::optional<std::string> value_in(const metadata::config_overrides& configs, c
 
 /// The store's metadata may be older than an adoption, or than the actor that writes to the topic.
 bool is_set_by_cluster(const std::string& key, const std::optional<std::string>& stored_value) {
-  return metadata::is_failed_jobs_key(key)
+  return metadata::is_copy_record_key(key)
          || (!stored_value && (key == metadata::owner_key || key == metadata::retention_from_key));
 }
 

@@ -2,6 +2,7 @@
 
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -16,21 +17,9 @@ constexpr std::size_t failed_jobs_stem_max_bytes = 220;
 /// If all these names are taken, the failed jobs stay in their queue.
 constexpr int failed_jobs_names_max = 9;
 
-std::string_view failed_jobs_config(const config_overrides& configs, std::string_view key) {
-  const auto found = configs.find(key);
-  return found == configs.end() ? std::string_view{} : found->second;
-}
-
 /// A mirror of another cluster's topic cannot be written.
 bool holds_failed_jobs_of(const topic& which, std::string_view group) {
-  return failed_jobs_config(which.configs, failed_jobs_group_key) == group && !which.is_mirror();
-}
-
-/// Jobs that come from another group's failed jobs are as confidential as their first topic.
-std::string sources_to_record(const metadata_image& image, const std::string& source) {
-  const auto* known = image.find_topic(source);
-  const auto inherited = known == nullptr ? "" : failed_jobs_config(known->configs, failed_jobs_sources_key);
-  return inherited.empty() ? source : source + "," + std::string{inherited};
+  return value_or_empty(which.configs, failed_jobs_group_key) == group && !which.is_mirror();
 }
 
 bool lists_all_sources(std::string_view listed, std::string_view wanted) {
@@ -44,7 +33,7 @@ new_topic new_failed_jobs_topic(const std::string& name, const std::string& grou
   wanted.name = name;
   wanted.partitions = 1;
   wanted.configs = {{std::string{failed_jobs_group_key}, group},
-                    {std::string{failed_jobs_sources_key}, sources},
+                    {std::string{copied_from_key}, sources},
                     {"cleanup.policy", "delete"},
                     {"retention.ms", std::to_string(failed_jobs_retention_ms)},
                     {"retention.bytes", "-1"},
@@ -82,8 +71,14 @@ std::string failed_jobs_topic(const metadata_image& image, std::string_view grou
   return owned.value_or(free.value_or(preferred));
 }
 
-std::vector<std::string_view> failed_jobs_sources(const topic& which) {
-  return split_list(failed_jobs_config(which.configs, failed_jobs_sources_key));
+std::vector<std::string_view> copied_from(const topic& which) {
+  return split_list(value_or_empty(which.configs, copied_from_key));
+}
+
+std::string sources_to_record(const metadata_image& image, const std::string& source) {
+  const auto* known = image.find_topic(source);
+  const auto inherited = known == nullptr ? "" : value_or_empty(known->configs, copied_from_key);
+  return inherited.empty() ? source : source + "," + std::string{inherited};
 }
 
 std::optional<command> prepare_failed_jobs_topic(const metadata_image& image, const std::string& name,
@@ -92,18 +87,18 @@ std::optional<command> prepare_failed_jobs_topic(const metadata_image& image, co
   const auto* known = image.find_topic(name);
   if (known == nullptr || !holds_failed_jobs_of(*known, group)) // the controller refuses a name that is taken
     return command{create_topics{{new_failed_jobs_topic(name, group, sources)}, false}};
-  if (lists_all_sources(failed_jobs_config(known->configs, failed_jobs_sources_key), sources))
+  if (lists_all_sources(value_or_empty(known->configs, copied_from_key), sources))
     return std::nullopt;
-  const config_change addition{std::string{failed_jobs_sources_key}, config_operation::append, sources};
+  const config_change addition{std::string{copied_from_key}, config_operation::append, sources};
   return command{alter_configs{{altered_resource{resource_kind::topic, name, {addition}}}, false}};
 }
 
 result<config_overrides> keeping_failed_jobs_configs(const config_overrides& before, config_overrides after) {
-  for (const auto key : {failed_jobs_group_key, failed_jobs_sources_key}) {
+  for (const auto key : {failed_jobs_group_key, copied_from_key}) {
     const std::string name{key};
-    const std::string stored{failed_jobs_config(before, key)};
-    const auto wanted = failed_jobs_config(after, key);
-    const auto is_kept = key == failed_jobs_sources_key ? lists_all_sources(wanted, stored) : wanted == stored;
+    const std::string stored{value_or_empty(before, key)};
+    const auto wanted = value_or_empty(after, key);
+    const auto is_kept = key == copied_from_key ? lists_all_sources(wanted, stored) : wanted == stored;
     if (wanted.empty() && stored.empty()) // tools that write back what they have described send the empty default
       after.erase(name);
     else if (wanted.empty())

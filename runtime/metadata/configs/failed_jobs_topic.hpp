@@ -11,10 +11,11 @@
 namespace troupe::metadata {
 
 constexpr std::string_view failed_jobs_group_key = "failed.jobs.group";
-constexpr std::string_view failed_jobs_sources_key = "failed.jobs.sources";
+/// An actor's NAME-failed and NAME-replay have it too; see copied_records.hpp.
+constexpr std::string_view copied_from_key = "copied.from";
 
-constexpr bool is_failed_jobs_key(std::string_view key) {
-  return key == failed_jobs_group_key || key == failed_jobs_sources_key;
+constexpr bool is_copy_record_key(std::string_view key) {
+  return key == failed_jobs_group_key || key == copied_from_key;
 }
 
 /// GROUP-failed. A group id that is no valid topic name is shortened, has its other characters replaced, and is
@@ -25,8 +26,10 @@ std::string preferred_failed_jobs_topic(std::string_view group);
 /// GROUP-failed-3 and so on that is free.
 std::string failed_jobs_topic(const metadata_image& image, std::string_view group);
 
-/// The topics whose jobs it may hold. Empty for any other topic.
-std::vector<std::string_view> failed_jobs_sources(const topic& which);
+/// The topics whose records Troupe may have copied into it. Empty for any other topic.
+std::vector<std::string_view> copied_from(const topic& which);
+/// What a copy of a record of `source` adds to that list. A copy of a copy is as confidential as the original.
+std::string sources_to_record(const metadata_image& image, const std::string& source);
 
 /// What the controller must do before the topic `name` may get jobs of `source`. Nothing if it is ready.
 std::optional<command> prepare_failed_jobs_topic(const metadata_image& image, const std::string& name,

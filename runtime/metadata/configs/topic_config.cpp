@@ -241,7 +241,7 @@ std::vector<effective_config> topic_defaults::describe(const config_overrides& t
     if (option.name == "min.insync.replicas")
       shown.synonyms.back().value = std::to_string(effective_min_insync({}, replication_factor));
     // So MirrorMaker 2 does not copy them to Apache Kafka.
-    shown.read_only = option.name == owner_key || option.name == retention_from_key || is_failed_jobs_key(option.name);
+    shown.read_only = option.name == owner_key || option.name == retention_from_key || is_copy_record_key(option.name);
     shown.value = shown.synonyms.front().value;
     shown.source = shown.synonyms.front().source;
   }

@@ -115,6 +115,10 @@ constexpr topic_row topic_table[] = {
     {words("confluent.value.subject.name.strategy", text, topic_name_strategy, subject_strategies, full,
            "How confluent.value.schema.validation names the subject: after the topic, the record's type, or both."),
      "", set_subject_strategy<&topic_options::value_subject_strategy>},
+    {.is = words(copied_from_key, list, "", "", full,
+                 "The topics that its failed jobs, dead letters or replays come from. Their ACLs protect these copies "
+                 "too. Troupe sets it."),
+     .since = metadata_level::failed_jobs_topics},
     {number("delete.retention.ms", int64, "86400000", 0, any64, full,
             "How long a tombstone is retained after compaction; slower consumers may miss it."),
      "log.cleaner.delete.retention.ms", &topic_options::delete_retention_ms},
@@ -125,10 +129,6 @@ constexpr topic_row topic_table[] = {
     {.is = words(failed_jobs_group_key, text, "", "", full,
                  "The share group whose failed jobs the topic holds. Troupe sets it, and no change of configs removes "
                  "it."),
-     .since = metadata_level::failed_jobs_topics},
-    {.is = words(failed_jobs_sources_key, list, "", "", full,
-                 "The topics that its failed jobs come from. A client may read the topic only if it may read all of "
-                 "them. Troupe sets it."),
      .since = metadata_level::failed_jobs_topics},
     {number("file.delete.delay.ms", int64, "60000", 0, any64, none,
             "Delay before a removed segment file is deleted. Troupe's readers do not need one."),

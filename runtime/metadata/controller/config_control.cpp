@@ -2,7 +2,9 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/metadata/command_pause.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
@@ -12,6 +14,7 @@
 #include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/controller/declaration_control.hpp"
 #include "runtime/metadata/controller/output_retention.hpp"
+#include "runtime/metadata/copied_records.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/table_retention.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -260,7 +263,7 @@ error config_control::alter_topic(const altered_resource& wanted) {
                      config().defaults.describe(known->configs, factor, image().overrides_of(config().self)),
                      find_topic_option, unknown_topic_option, into().gives_hints()};
   for (const auto& change : wanted.changes)
-    if (is_failed_jobs_key(change.key) && change.operation == config_operation::remove
+    if (is_copy_record_key(change.key) && change.operation == config_operation::remove
         && known->configs.contains(change.key))
       return {errc::invalid_config, change.key + " cannot be removed: it stays until the topic is deleted"};
   auto after = changed(owner, wanted).and_then([known](config_overrides made) {
@@ -269,6 +272,8 @@ error config_control::alter_topic(const altered_resource& wanted) {
   if (!after)
     return std::move(after).error();
   after = with_output_retention(image(), wanted.name, std::move(*after));
+  if (value_or_empty(*after, owner_key) != value_or_empty(known->configs, owner_key))
+    after = with_originals(image(), std::move(*after));
   if (auto valid = validate_topic_options(*after, into().gives_hints()); !valid)
     return std::move(valid).error();
   if (const auto named = after->find(owner_key); named != after->end() && !is_owner_of(named->second, wanted.name))
@@ -411,7 +416,11 @@ error config_control::alter_actor(const altered_resource& wanted) {
     if (known == nullptr && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     actor->incarnation = incarnation_after(into(), owner.current, *actor);
+    add(originals_records(image(), *actor));
+    const auto is_command_pause = value_or_empty(*after, actor_paused_key) == command_pause_value;
     after = with_version(owner.current, std::move(*actor), image().level());
+    if (is_command_pause && image().level() >= metadata_level::recorded_owners)
+      (*after)[std::string{actor_paused_key}] = command_pause_value;
   }
   if (*after == owner.current)
     return {};

@@ -217,7 +217,7 @@ created_topic topic_control::create_one(const new_topic& wanted, bool repeated) 
   if (auto allowed = check_tiering(wanted.name, {}, *overrides, config().defaults, image().overrides_of(config().self));
       !allowed)
     return refuse(std::move(allowed).error());
-  overrides = with_uploads_of_originals(image(), with_output_retention(image(), wanted.name, std::move(*overrides)));
+  overrides = with_originals(image(), with_output_retention(image(), wanted.name, std::move(*overrides)));
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());

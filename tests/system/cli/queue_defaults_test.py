@@ -152,7 +152,7 @@ def failed_jobs_are_shown_only_to_readers_of_their_topic(_):
         check_equal(broker.values("secrets-failed"), ["a"], "the dead letters")
         broker.run("acl", "add", "--user", "alice", "--operation", "read", "--topic", "secrets")
         refused = broker.consume("secrets-failed", code=1).err
-        check_contains(refused, "secrets-failed", "Read", "failed.jobs.sources")
+        check_contains(refused, "secrets-failed", "Read", "copied.from")
 
 
 @cases.case

@@ -43,7 +43,7 @@ struct finalized_fixture : unfinalized_fixture {
         commit(made.records);
     return prepare_failed_jobs_topic(image(), name, group, source) ? "" : name;
   }
-  names sources_of(std::string_view name) const { return failed_jobs_sources(*image().find_topic(name)); }
+  names sources_of(std::string_view name) const { return copied_from(*image().find_topic(name)); }
 };
 
 } // namespace
@@ -133,9 +133,9 @@ CAF_TEST(the topic records every source and keeps them) {
   auto alter = [this](std::string_view key, config_operation operation, const std::string& value) {
     return change(resource_kind::topic, "g-failed", {{std::string{key}, operation, value}}).code;
   };
-  CAF_CHECK(alter(failed_jobs_sources_key, config_operation::set, "jobs") == errc::invalid_config);
-  CAF_CHECK(alter(failed_jobs_sources_key, config_operation::subtract, "jobs") == errc::invalid_config);
-  CAF_CHECK(alter(failed_jobs_sources_key, config_operation::remove, "") == errc::invalid_config);
+  CAF_CHECK(alter(copied_from_key, config_operation::set, "jobs") == errc::invalid_config);
+  CAF_CHECK(alter(copied_from_key, config_operation::subtract, "jobs") == errc::invalid_config);
+  CAF_CHECK(alter(copied_from_key, config_operation::remove, "") == errc::invalid_config);
   CAF_CHECK(alter(failed_jobs_group_key, config_operation::set, "other") == errc::invalid_config);
   CAF_CHECK(change(resource_kind::topic, "g-failed", {}, true) == errc::none);
   CAF_CHECK((sources_of("g-failed") == names{"jobs", "more"}));
