@@ -3,8 +3,8 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/command_pause.hpp"
 #include "runtime/metadata/commands.hpp"
-#include "runtime/metadata/partition_growth.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/list_config_resources.hpp"
@@ -157,16 +157,6 @@ result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, cons
   return lags;
 }
 
-result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic) {
-  return list_actors(admin).transform([&](const actors_by_name& actors) {
-    std::vector<std::string> names;
-    for (const auto& [name, actor] : actors)
-      if (has_state_by_partition(actor, topic, [&](const auto& log) { return admin.describe_topic(log).has_value(); }))
-        names.push_back(name);
-    return names;
-  });
-}
-
 std::vector<std::string> unassigned_instances(admin_client& admin, const actors_by_name& actors,
                                               const std::vector<worker::node_report>& workers) {
   std::map<std::string, std::int32_t> partitions;
@@ -191,6 +181,29 @@ std::vector<std::string> unassigned_instances(admin_client& admin, const actors_
   return problems;
 }
 
+result<bool> is_paused_by_command(admin_client& admin, const metadata::actor_definition& actor) {
+  if (!actor.paused)
+    return false;
+  const std::string key{metadata::actor_paused_key};
+  return describe_actor_resources(admin, {actor.name}, std::vector{key}).transform([&](auto&& described) {
+    return described[actor.name][key] == metadata::command_pause_value;
+  });
+}
+
+result<void> pause_for_command(admin_client& admin, const metadata::actor_definition& actor, bool validate_only) {
+  if (actor.paused && !actor.retiring && !validate_only)
+    return {};
+  if (!actor.paused && !actor.retiring) {
+    const admin_client::config_changes change{
+        {std::string{metadata::actor_paused_key}, std::string{metadata::command_pause_value}}};
+    // A controller of an older release refuses that value.
+    if (auto paused = alter_actor(admin, actor.name, change, validate_only);
+        paused || paused.error() != errc::invalid_config)
+      return paused;
+  }
+  return control_actor(admin, actor.name, actor_control::pause, validate_only);
+}
+
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control, bool validate_only) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
     admin_client::config_changes changes;
@@ -211,12 +224,14 @@ result<void> alter_actor(admin_client& admin, const std::string& name, const adm
 }
 
 result<void> delete_actor_groups(admin_client& admin, const std::string& name) {
-  // A paused actor leaves its group.
-  if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}}); !paused)
-    return paused;
   auto actor = find_actor(admin, name);
   if (!actor)
     return fail(std::move(actor));
+  // A paused actor leaves its group. The pause of a rename stays that of a command.
+  const auto is_by_command = is_paused_by_command(admin, *actor).value_or(false);
+  const std::string value{is_by_command ? metadata::command_pause_value : "true"};
+  if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, value}}); !paused)
+    return paused;
   if (actor->is_queue())
     if (auto deleted = delete_group_once_empty(admin, worker::instances_group(name)); !deleted)
       return deleted;

@@ -23,13 +23,16 @@ result<metadata::actor_configs> find_version_stamp(admin_client& admin, const st
 /// A queue actor's unfinished records, under worker::no_instance.
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name);
 
-/// The actors that keep state by the partitions of this input.
-result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic);
-
 /// For each actor whose group is stable while an instance runs on no node, a sentence that says so. It takes a second
 /// if there is one, because reports lag behind a rebalance.
 std::vector<std::string> unassigned_instances(admin_client& admin, const actors_by_name& actors,
                                               const std::vector<worker::node_report>& workers);
+
+/// Whether a command has paused it, and has not finished; see runtime/metadata/command_pause.hpp.
+result<bool> is_paused_by_command(admin_client& admin, const metadata::actor_definition& actor);
+/// Pauses it in that way, unless it is paused already.
+result<void> pause_for_command(admin_client& admin, const metadata::actor_definition& actor,
+                               bool validate_only = false);
 
 enum class actor_control : std::uint8_t { pause, resume, restart };
 

@@ -16,7 +16,11 @@ std::int64_t wall_ms_of(const admin_client& admin) {
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name) {
   auto placed = find_actor(admin, name);
   if (placed || placed.error() != errc::not_found)
-    return placed.transform([](const metadata::actor_definition& actor) { return recovery_target{actor}; });
+    return placed.and_then([&](const metadata::actor_definition& actor) {
+      return is_paused_by_command(admin, actor).transform([&](bool is_by_command) {
+        return recovery_target{.actor = actor, .is_paused_by_user = actor.paused && !is_by_command};
+      });
+    });
   auto committed = admin.committed_offsets(name);
   if (!committed || committed->empty())
     return fail(std::move(placed));
@@ -34,10 +38,7 @@ result<std::optional<offset>> end_of_gap(admin_client& admin, const client::name
   });
 }
 
-namespace {
-
-result<void> await_no_members(admin_client& admin, const recovery_target& target) {
-  const auto& name = target.actor.name;
+result<void> await_no_members(admin_client& admin, const std::string& name) {
   for (const poll_timer timer{admin};;) {
     auto group = admin.describe_group(name);
     if (!group && group.error() != errc::not_found)
@@ -50,6 +51,8 @@ result<void> await_no_members(admin_client& admin, const recovery_target& target
                       + name + "` lists them");
   }
 }
+
+namespace {
 
 /// The first deleted record of each input that has lost unread ones.
 void add_gaps(admin_client& admin, const metadata::actor_definition& actor, const client::offset_map& commits,
@@ -135,11 +138,14 @@ result<void> while_stopped(admin_client& admin, const std::string& name, const s
   auto target = find_recovery_target(admin, name);
   if (!target)
     return fail(std::move(target));
-  auto must_pause = target->is_placed && !target->actor.paused;
-  if (auto paused = must_pause ? control_actor(admin, name, actor_control::pause) : result<void>{}; !paused)
+  auto must_pause = target->is_placed && !target->is_paused_by_user;
+  if (auto paused = must_pause ? pause_for_command(admin, target->actor) : result<void>{}; !paused)
     return fail(paused.error().code,
                 "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
-  auto changed = await_no_members(admin, *target).and_then(change);
+  auto changed = await_no_members(admin, name).and_then(change);
+  // A node may start the actor for an earlier resume before it learns of the pause.
+  if (!changed && changed.error() == errc::unknown_member)
+    changed = fail(errc::group_not_empty, "actor '" + name + "' was still starting, so run the command again");
   if (auto resumed = must_pause ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
     return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
                                           + "the actor stays paused until `troupe actor resume " + name

@@ -2,7 +2,9 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/worker/any_thread/reported_traits.hpp"
+#include "runtime/metadata/partition_growth.hpp"
 #include "runtime/topology/actor_status.hpp"
+#include "runtime/worker/rescale/rescalable.hpp"
 
 namespace troupe::operations {
 
@@ -31,6 +33,17 @@ handler_traits read_traits(admin_client& admin, const metadata::actor_definition
 handler_traits read_traits(admin_client& admin, const std::string& actor) {
   const auto definition = admin_requests::find_actor(admin, actor);
   return definition ? read_traits(admin, *definition) : handler_traits{};
+}
+
+result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic) {
+  return admin_requests::list_actors(admin).transform([&](const admin_requests::actors_by_name& actors) {
+    std::vector<std::string> names;
+    for (const auto& [name, actor] : actors)
+      if (has_state_by_partition(actor, topic, [&](const auto& log) { return admin.describe_topic(log).has_value(); })
+          && worker::may_store_by_key(read_traits(admin, actor)))
+        names.push_back(name);
+    return names;
+  });
 }
 
 } // namespace troupe::operations

@@ -20,6 +20,7 @@
 #include "runtime/wire/describe_log_dirs.hpp"
 
 #include <algorithm>
+#include <format>
 
 namespace troupe::operations {
 
@@ -126,10 +127,15 @@ void check_actors(admin_client& client, cluster_status& status) {
   status.actor_problems = actor_problems(*workers, *actors);
   if (status.actor_problems.empty() && status.missing.empty())
     status.actor_problems = admin_requests::unassigned_instances(client, *actors, *workers);
-  for (const auto& [name, actor] : *actors)
+  for (const auto& [name, actor] : *actors) {
     std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client),
                                                known_traits(actor, *workers).value_or(handler_traits{})),
                       std::back_inserter(status.warnings));
+    if (admin_requests::is_paused_by_command(client, actor).value_or(false))
+      status.warnings.push_back(std::format("actor {0} is paused by a command that has not finished; if that was "
+                                            "interrupted, run it again or `troupe actor resume {0}`",
+                                            name));
+  }
 }
 
 std::string dead_letter_advice(const metadata::actor_definition& actor, const handler_traits& traits) {

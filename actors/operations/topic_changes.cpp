@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -77,7 +78,7 @@ discard_list partition_discards(admin_client& admin, const std::string& topic, s
   discard_list warnings;
   auto warning = [&](const std::string& actor) { return metadata::growth_warning(actor, topic, partitions); };
   const auto readers = admin.describe_topic(topic).and_then([&](const auto& found) {
-    return std::ssize(found.partitions) < partitions ? admin_requests::stateful_readers(admin, topic) : discard_list{};
+    return std::ssize(found.partitions) < partitions ? stateful_readers(admin, topic) : discard_list{};
   });
   if (readers)
     std::ranges::transform(*readers, std::back_inserter(warnings), warning);

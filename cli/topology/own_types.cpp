@@ -115,8 +115,8 @@ void resolve_traits(const config::topology& file, topology::cluster_state& actua
     if (const auto traits = builtin ? builtin : own_traits(stored->second, actual))
       actual.traits[stored->first] = *traits;
   }
-  for (const auto& [name, actor] : actual.actors) // for the plan of their deletion
-    if (const auto traits = builtin_traits(actor); traits && traits->retires)
+  for (const auto& [name, actor] : actual.actors) // for the plan of their deletion, or of new partitions
+    if (const auto traits = builtin_traits(actor))
       actual.traits.try_emplace(name, *traits);
 }
 

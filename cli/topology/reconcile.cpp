@@ -7,6 +7,7 @@
 #include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/actor/actor_retirement.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/topic_changes.hpp"
 #include "cli/config/actor_permissions.hpp"
@@ -69,7 +70,7 @@ struct operation_runner {
   }
 
   result<void> operator()(topology::add_partitions how) const {
-    if (const auto readers = admin_requests::stateful_readers(admin, name); readers && !readers->empty())
+    if (const auto readers = operations::stateful_readers(admin, name); readers && !readers->empty())
       (*former_ends)[name] = admin.list_offsets(name, admin_client::latest).value_or(admin_client::partition_offsets{});
     return operations::add_partitions(admin, name, how.total, false).and_then(&admin_client::outcome::to_result);
   }
@@ -324,8 +325,15 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   if (scope != topology::plan_scope::everything)
     return {};
   config::append(made.warnings, std::move(review->notes));
-  for (const auto& [name, actor] : actual.actors) // an interrupted rescale or reset leaves it so
-    if (actor.paused && plan.desired.actors.contains(name))
+  const auto is_resumed = [&](const metadata::actor_definition& actor) {
+    const auto rescales_it = [&](const auto& one) {
+      return one.what.name == actor.name && std::holds_alternative<topology::rescale_actor>(one.how);
+    };
+    return std::ranges::any_of(planned.changes, rescales_it)
+           && admin_requests::is_paused_by_command(plan.admin, actor).value_or(false);
+  };
+  for (const auto& [name, actor] : actual.actors)
+    if (actor.paused && plan.desired.actors.contains(name) && !is_resumed(actor))
       made.warnings.push_back(
           {{}, "actor '" + name + "' is paused", "it stays so until `troupe actor resume " + name + '`', true});
   return mark_inherited_state(plan.admin, plan.desired, actual, planned);

@@ -124,7 +124,7 @@ int reset_actor_selection(const selective_reset_request& request, const streams&
   if (!plan)
     return report(to, plan.error());
   show_selective_reset(request, to, *plan);
-  if (plan->actor.paused && !request.is_dry_run)
+  if (!request.is_dry_run && admin_requests::find_actor(admin, plan->actor.name).value_or(plan->actor).paused)
     to.err << "note: the actor stays paused until `troupe actor resume " << plan->actor.name << "`\n";
   return exit_done;
 }

@@ -14,7 +14,7 @@ void actor_metrics::define(const metadata::actor_table& actors) {
       known = actors_.erase(known);
     known = actors_.try_emplace(known, name);
     const auto paused = configs.find(metadata::actor_paused_key);
-    known->second.paused = paused != configs.end() && paused->second == "true";
+    known->second.paused = paused != configs.end() && paused->second != "false";
     ++known;
   }
   actors_.erase(known, actors_.end());

@@ -30,8 +30,8 @@ std::vector<std::string> deletion_details(const handler_traits& traits) {
   return details;
 }
 
-std::string rescale_advice(const std::string& actor, const handler_traits& traits) {
-  return worker::may_store_by_key(traits) ? "; if it has any, it stops until `troupe actor rescale " + actor + "`" : "";
+std::string rescale_advice(const std::string& actor) {
+  return "; if it has any, it stops until `troupe actor rescale " + actor + "`";
 }
 
 std::string value_in(const config_map& configs, const std::string& key, const std::string& otherwise = {}) {
@@ -188,9 +188,10 @@ private:
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
       if (has_state_by_partition(actor, name, [this](const auto& log) { return actual_.topics.contains(log); })
+          && worker::may_store_by_key(traits_of(actual_.traits, reader))
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
         what.discard("keys move to other instances of actor " + reader + ", but their state does not"
-                     + rescale_advice(reader, traits_of(actual_.traits, reader)));
+                     + rescale_advice(reader));
     plan_.changes.push_back({std::move(what), add_partitions{wanted}});
   }
 
@@ -444,8 +445,8 @@ private:
              "actor '" + wanted.name + "' cannot have fewer instances",
              changelog + " holds the state of " + std::to_string(stored)
                  + "; after a rescale or a rename, update the file. A new name would handle all input again"});
-      if (instances != stored && !(instances && rescales(wanted)))
-        what.discard("keys move to other instances, but their state does not" + rescale_advice(wanted.name, traits));
+      if (instances != stored && worker::may_store_by_key(traits) && !(instances && rescales(wanted)))
+        what.discard("keys move to other instances, but their state does not" + rescale_advice(wanted.name));
     }
     if (existing && has_state(*existing))
       mark_unfit_state(*existing, wanted, what);
@@ -453,6 +454,10 @@ private:
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
     note_cycles(wanted, what);
+    for (const auto& table : wanted.tables) // the controller does this; see table_retention.hpp
+      if (!desired_.topics.contains(table) && (existing == nullptr || !std::ranges::contains(existing->tables, table)))
+        what.details.push_back("topic " + table
+                               + " gets retention.ms = -1, unless it sets a retention or cleanup.policy");
     if (!existing && actual_.groups.contains(wanted.name))
       what.discard("takes over the existing group " + wanted.name + ", whose consumers would miss records");
     if (const auto* former = existing ? nullptr : former_name(wanted))

@@ -39,23 +39,25 @@ public:
     if (!incarnation)
       return fail(std::move(incarnation));
     actor->incarnation = *incarnation;
-    const auto was_paused = std::exchange(actor->paused, true);
-    const auto configs = to_configs(*actor);
+    const auto is_unfinished = admin_requests::is_paused_by_command(admin_, *actor);
+    if (!is_unfinished)
+      return is_unfinished;
+    const auto was_paused = actor->paused && !*is_unfinished;
+    auto configs = to_configs(*actor);
+    configs[std::string{metadata::actor_paused_key}] = "true";
     auto checked = fetch_group_commits(admin_, from_, false)
                        .and_then([&](const auto& commits) {
                          return application_support::check_no_pending_repeats(from_, commits);
                        })
                        .and_then([&] { return check_new_name(); })
                        .and_then([&] { return find_copied_roles(*actor); });
-    auto paused =
-        checked.and_then([&] { return check_may_move_replays(is_dry_run); })
-            .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })
-            .and_then([&] {
-              return admin_requests::control_actor(admin_, from_, admin_requests::actor_control::pause, is_dry_run);
-            });
+    auto paused = checked.and_then([&] { return check_may_move_replays(is_dry_run); })
+                      .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })
+                      .and_then([&] { return admin_requests::pause_for_command(admin_, *actor, is_dry_run); });
     if (!paused || is_dry_run)
       return paused.transform([&] { return was_paused; });
-    return admin_requests::while_stopped(admin_, from_, [&] { return copy(*actor); })
+    return admin_requests::await_no_members(admin_, from_)
+        .and_then([&] { return copy(*actor); })
         .and_then([&] {
           return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
         })

@@ -159,7 +159,7 @@ private:
     if (target->is_placed && worker::names_repartition_topic(actor))
       return fail(errc::invalid_argument,
                   "it uses topic '" + repartition_ + "', whose name a rescale needs: rename the actor");
-    report_.stays_paused = actor.paused;
+    report_.stays_paused = target->is_paused_by_user;
     inputs_ = actor.inputs;
     std::erase(inputs_, repartition_);
     if (auto owned = check_owners(target->is_placed ? actor : metadata::actor_definition{name_}); !owned)
@@ -248,7 +248,7 @@ private:
 
   result<void> check_other_readers() {
     for (const auto& input : growing_) {
-      auto readers = admin_requests::stateful_readers(admin_, input);
+      auto readers = stateful_readers(admin_, input);
       if (!readers)
         return fail(std::move(readers));
       std::erase(*readers, name_);

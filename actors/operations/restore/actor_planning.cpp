@@ -133,7 +133,7 @@ private:
       if (const auto* topic = find_topic(input); topic != nullptr && is_undeleted(target, *topic))
         if (!plan_.rewound_actors.contains(name) && !continue_on_undeleted(name, *topic))
           return rereading_actor_text(name, input);
-    if (is_whole && metadata::is_set(*in_backup, metadata::actor_paused_key))
+    if (is_whole && in_backup->contains(metadata::actor_paused_key))
       return "actor '" + name + "' is paused afterwards, as it was in the source";
     return {};
   }

@@ -417,7 +417,8 @@ def a_killed_command_and_a_killed_node_lose_nothing(broker):
     again = broker.run(*reset, code=None, deadline_s=120)
     check(again.returncode == 0 or "an earlier reset" in again.err, again.text)
     write(broker, "hardy", [7])
-    broker.run("actor", "resume", "hardy")
+    if again.returncode != 0:  # a refused command ends no pause
+        broker.run("actor", "resume", "hardy")
     expect(lambda: "running" in broker.run("actor", "describe", "hardy").out, True, "a running instance")
     broker.kill()
     broker.start()

@@ -1,6 +1,7 @@
 """A replay of dead letters reaches its actor once, and no other reader of the input."""
 
 import json
+import subprocess
 
 import console_api
 import node
@@ -247,7 +248,15 @@ def the_topics_of_copies_are_no_more_public_than_the_input(_):
         broker.run("acl", "add", "--user", "alice", "--operation", "all", "--topic", "pay-in")
         check_contains(broker.consume("pay-replay", code=1).err, "Read")
         check_contains(broker.produce("pay-replay", ["forged"], code=1).err, "needs Write")
+        file = broker.folder / "pay.toml"
+        file.write_text(file.read_text().replace("pay-in", "open"))
+        broker.run("apply", file, "--yes", deadline_s=90)
+        check_contains(broker.consume("pay-replay", code=1).err, "copied.from")
+        check_contains(broker.run("topic", "describe", "pay-replay").out, "pay-in,open")
         broker.run("actor", "delete", "pay", "--yes")
+        check_contains(broker.consume("pay-replay", code=1).err, "Read")
+        broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "read", "--topic", "pay-in")
+        broker.consume("pay-replay")
         broker.run("acl", "add", "--user", "alice", "--operation", "alter", "--cluster")
         check_contains(broker.consume("pay-replay", code=1).err, "Read")
 
@@ -270,6 +279,54 @@ def the_replay_of_a_queue_names_the_other_groups_and_asks(broker):
     check_equal(broker.values("jobs"), ["1"], "the jobs after a refusal")
     check_equal(on_terminal(broker, "", "group", "replay", "workers", "--yes")[0], 0, "the exit code with --yes")
     check_equal(broker.values("jobs"), ["1", "1"], "the jobs")
+
+
+@cases.case
+def a_stream_skips_the_replayed_jobs_of_a_queue_even_under_its_name(broker):
+    broker.create_topic("tasks")
+    broker.produce("tasks", ["k:{}"], "--key-separator", ":")
+    for group in ("tally", "night shift"):
+        broker.run("consume", "tasks", "--queue", "-g", group, "-e", "--acknowledge", "reject")
+        expect(lambda group=group: "sent 1" in broker.run("group", "replay", group, "--yes").out, True, "the replay")
+    broker.run("group", "delete", "tally", "--yes")
+    file = broker.folder / "tally.toml"
+    file.write_text('actor = [{name = "tally", type = "aggregate", inputs = ["tasks"]}]')
+    broker.run("apply", file, "--yes", deadline_s=90)
+    broker.run("actor", "wait", "tally", deadline_s=90)
+    check_equal(len(broker.values("tasks")), 3, "the job and its copies")
+    check_contains(broker.run("actor", "get", "tally").out, '{"count":1}')
+
+
+@cases.case
+def a_command_that_runs_again_ends_its_own_pause_and_not_that_of_a_user(broker):
+    make_letters(broker, "halted", COUNTING)
+
+    def is_paused():
+        return "paused" in broker.run("actor", "describe", "halted").out
+
+    rescale = ["actor", "rescale", "halted", "--partitions", "5"]
+    with subprocess.Popen([node.BINARY, *rescale, "-b", broker.address]) as command:
+        process.wait_until(lambda: is_paused() or command.poll() is not None, 90, "the pause")
+        command.kill()
+    if is_paused():  # a rescale takes over a second, so only a very busy machine misses it
+        check_contains(broker.run("status", code=None).text, "halted is paused by a command")
+    broker.run(*rescale, deadline_s=90)
+    expect(is_paused, False, "the pause after the second run")
+    broker.run("actor", "pause", "halted")
+    broker.run("actor", "reset", "halted", "--yes", deadline_s=90)
+    expect(is_paused, True, "the pause of a user")
+
+
+@cases.case
+def more_partitions_before_a_delay_discard_nothing(broker):
+    file = broker.folder / "later.toml"
+    actor = '[[actor]]\nname = "later"\ntype = "delay"\ninputs = ["soon"]\noutputs = ["due"]\noptions.after = "1h"'
+    for partitions in (1, 2):
+        file.write_text(f'topic = [{{name = "soon", partitions = {partitions}}}, {{name = "due"}}]\n{actor}')
+        broker.run("apply", file, deadline_s=90)
+        broker.produce("soon", ["{}"], "--partition", partitions - 1)
+        broker.run("actor", "wait", "later", deadline_s=90)
+    check("rescale" not in broker.run("topic", "alter", "soon", "--partitions", 3).text, "no rescale is advised")
 
 
 if __name__ == "__main__":
