@@ -1,4 +1,5 @@
 // troupe group: its subcommands, and list and delete.
+#include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/queue_readers.hpp"
@@ -47,11 +48,14 @@ void add_reset(CLI::App& group, invocation& chosen) {
 struct queue_replay_plan {
   admin_client::partition_offsets until; ///< as in replay_report
   std::set<std::string> other_groups;    ///< that would get the selected jobs
+  std::set<std::string> compacted_topics{};
 
   operations::discard_list warnings() const {
     operations::discard_list all;
     for (const auto& other : other_groups)
       all.push_back("group '" + other + "' reads the same topic, so its Kafka clients get the jobs a second time");
+    for (const auto& topic : compacted_topics)
+      all.push_back("topic '" + topic + "' is compacted, so a job replaces any later record of its key");
     return all;
   }
 };
@@ -61,7 +65,11 @@ result<queue_replay_plan> plan_queue_replay(const replay_arguments& arguments, a
   preview.only_checks = true;
   return operations::replay_queue_letters(client, arguments.name, preview).and_then([&](const auto& letters) {
     return operations::other_readers(client, arguments.name, letters.written_topics).transform([&](const auto& others) {
-      return queue_replay_plan{letters.until, others};
+      queue_replay_plan plan{letters.until, others};
+      for (const auto& topic : letters.written_topics)
+        if (operations::is_compacted_topic(client, topic).value_or(false))
+          plan.compacted_topics.insert(topic);
+      return plan;
     });
   });
 }
@@ -72,7 +80,7 @@ int replay_group_letters(const replay_arguments& given, const streams& to, admin
   auto plan = plan_queue_replay(arguments, client);
   if (!plan)
     return report(to, plan.error());
-  if (!plan->other_groups.empty()) // later letters may be of other topics, whose readers were not named
+  if (!plan->warnings().empty()) // later letters may be of other topics, whose readers were not named
     arguments.options.until = plan->until;
   auto is_first = true;
   auto recheck = [&] {
@@ -81,7 +89,7 @@ int replay_group_letters(const replay_arguments& given, const streams& to, admin
     return plan->warnings();
   };
   const discard_prompt prompt{arguments.is_confirmed, arguments.options.only_checks, arguments.is_json};
-  if (!prompt.allows_risk(to, "repeats jobs for other groups", plan->warnings(), client, recheck))
+  if (!prompt.allows_risk(to, "repeats jobs for other readers", plan->warnings(), client, recheck))
     return exit_failed;
   auto done = run_replay(arguments, to, client, operations::replay_queue_letters);
   if (done && arguments.options.only_checks)

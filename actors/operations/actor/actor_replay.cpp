@@ -206,7 +206,7 @@ struct queue_replay {
       return one.key.starts_with("__dlq.errors.") || worker::addresses_replay(one.key);
     });
     const auto target = worker::replay_header_value(group, to.topic, now_ms);
-    headers.push_back({worker::replayed_job_header, "true"});
+    headers.push_back({worker::replayed_job_header, target});
     headers.push_back({worker::replay_header, target});
     return {to.topic, worker::to_record({job.key, job.value, headers, -1, to.partition.value()})};
   }

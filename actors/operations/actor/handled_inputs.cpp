@@ -20,12 +20,6 @@ std::optional<std::string_view> header_of_input(const client::received_record& r
   return last;
 }
 
-/// A dead letter that a replay has sent back to this topic. Its original is in the topic too.
-bool is_returned_letter(const client::received_record& record, const std::string& topic) {
-  const auto address = worker::parse_replay_header(header_of_input(record, worker::replay_header).value_or(""));
-  return address && address->topic == topic;
-}
-
 /// These say how a record has arrived, which is different for its copy.
 bool is_header_of_arrival(const message_header& header) {
   return header.key == worker::replay_header || header.key == worker::repartitioned_from_header
@@ -110,7 +104,7 @@ result<void> handled_inputs::follow_partition(admin_client& admin, const client:
       return;
     const auto is_failed_ask =
         mark.has_failed_ask(record.offset.value()) && header_of_input(record, worker::ask_header);
-    if (is_failed_ask || is_returned_letter(record, partition.topic))
+    if (is_failed_ask || worker::is_returned_letter(record.headers(), partition.topic))
       return;
     auto headers = record.headers();
     std::erase_if(headers, is_header_of_arrival);

@@ -32,7 +32,7 @@ arrival arrival_of_replay(const call_state& state, const message& input) {
                            || address->topic == metadata::repartition_topic(address->group);
     return was_moved && is_repartitioned(settings, input) ? replayed : arrival::record;
   }
-  if (input.header(replayed_job_header) && !settings.definition.is_queue())
+  if (input.header(replayed_job_header) == input.header(replay_header) && !settings.definition.is_queue())
     return arrival::surplus_replay;
   const auto is_own = address->group == settings.definition.name
                       || committed_mark_of(settings, input).was_named(address->group, input.offset());
@@ -43,15 +43,17 @@ arrival arrival_of_replay(const call_state& state, const message& input) {
 
 arrival arrival_of(const call_state& state, const message& input) {
   auto found = arrival::record;
+  auto is_ask = false;
   for (const auto& header : input.headers())
     if (header.key == ask_header)
-      return committed_mark_of(state.settings, input).has_failed_ask(input.offset()) ? arrival::failed_ask
-                                                                                     : arrival::ask;
+      is_ask = true;
     else if (header.key == replay_header)
       found = arrival_of_replay(state, input);
     else if (header.key == reply_to_header && found == arrival::record)
       found = arrival::reply_to;
-  return found;
+  if (!is_ask || found == arrival::surplus_replay) // a queue may have got another actor's ask as a job
+    return found;
+  return committed_mark_of(state.settings, input).has_failed_ask(input.offset()) ? arrival::failed_ask : arrival::ask;
 }
 
 bool is_repeated_by_reset(const call_settings& settings, const message& input) {

@@ -5,13 +5,15 @@
 //     header troupe.replay = actor ' ' topic ' ' the time of the replay
 //
 // The copy for a stored timer, window or result also has troupe.replay.row, and troupe.replay.X for each
-// troupe.origin.X of its letter. The copy of a queue's job has troupe.replay.job, so that a stream skips it even if it
-// has the name of that queue.
+// troupe.origin.X of its letter. The copy of a queue's job repeats that value in troupe.replay.job, so that a stream
+// skips it even if it has the name of that queue. A program of 0.9.0 may pass that header on, so only equal values
+// count.
 #pragma once
 
 #include "runtime/base/strings.hpp"
 #include "runtime/record/replay_header.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -46,6 +48,14 @@ inline std::optional<replay_address> parse_replay_header(std::string_view value)
 
 /// Whether a header of this name says for whom a record was sent back. No copy of that record inherits it.
 constexpr bool addresses_replay(std::string_view key) { return key == replay_header || key == replayed_job_header; }
+
+/// Whether a replay has sent a record with these headers back to `topic`, which therefore has its original too.
+bool is_returned_letter(const auto& headers, std::string_view topic) {
+  return std::ranges::any_of(headers, [topic](const auto& header) {
+    const auto address = header.key == replay_header ? parse_replay_header(header.value.value_or("")) : std::nullopt;
+    return address && address->topic == topic;
+  });
+}
 
 /// Whether a record of `topic` with this header value was sent back for another group.
 inline bool is_replay_for_other(std::string_view value, std::string_view group, std::string_view topic) {

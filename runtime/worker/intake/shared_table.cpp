@@ -1,5 +1,6 @@
 #include "runtime/worker/intake/shared_table.hpp"
 
+#include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/state/state_store.hpp"
 
 #include <mutex>
@@ -29,7 +30,7 @@ result<void> shared_table::apply(const client::record_batch& records) {
   if (!is_complete_)
     return is_complete_;
   for (const auto& record : records) {
-    if (!record.key)
+    if (!record.key || is_returned_letter(record.headers(), topic_))
       continue;
     const auto overhead_bytes = record.key->size() + state_entry_overhead_bytes;
     auto found = rows_.find(*record.key);
