@@ -39,6 +39,7 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
     if (!is_identity && !option.topic)
       settings.built_in[name] = by_default;
   }
+  settings.built_in["native.principal"] = options.native_principal; // for ACLs; it is no config that clients see
   for (auto paths = config::data_directories_of(options); const auto& path : std::span{paths}.subspan(1))
     settings.set["log.dirs"] += "," + path;
   if (!options.rack.empty())

@@ -50,8 +50,19 @@ std::optional<std::vector<std::string_view>> inputs_copied_into(const metadata_i
   return split_list(actor == nullptr ? "" : value_or_empty(*actor, "inputs"));
 }
 
+std::vector<std::string_view> originals_of(const metadata_image& image, const topic& copies) {
+  auto found = copied_from(copies);
+  for (std::size_t next = 0; next < found.size(); ++next)
+    if (const auto* source = image.find_topic(found[next]))
+      for (const auto earlier : copied_from(*source))
+        if (!std::ranges::contains(found, earlier))
+          found.push_back(earlier);
+  return found;
+}
+
 config_overrides with_originals(const metadata_image& image, config_overrides configs) {
-  if (const auto inputs = inputs_copied_into(image, configs))
+  if (const auto inputs = inputs_copied_into(image, configs);
+      inputs && value_or_empty(configs, copied_from_key).empty())
     add_sources(image, *inputs, configs);
   follow_uploads_of_sources(image, configs);
   return configs;

@@ -13,8 +13,12 @@ namespace troupe::metadata {
 std::optional<std::vector<std::string_view>> inputs_copied_into(const metadata_image& image,
                                                                 const config_overrides& configs);
 
-/// The configs of a topic that is created or gets an owner, with the inputs of that owner as sources. If a source stays
-/// out of the object store, so does the topic.
+/// Its sources, their sources and so on, as views into `image`.
+std::vector<std::string_view> originals_of(const metadata_image& image, const topic& copies);
+
+/// The configs of a topic that is created or gets an owner, with the inputs of that owner as sources. One that brings
+/// sources along is another actor's copy, such as a mirror, and keeps those. If a source stays out of the object store,
+/// so does the topic.
 config_overrides with_originals(const metadata_image& image, config_overrides configs);
 
 /// Likewise for the existing topics of an actor, whose new definition may add an input.

@@ -1,7 +1,7 @@
 #include "actors/kafka/access/permissions.hpp"
 
 #include "actors/kafka/handlers/cluster_facts.hpp"
-#include "runtime/metadata/configs/failed_jobs_topic.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/metadata/copied_records.hpp"
 #include "runtime/metadata/permission_text.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -10,6 +10,22 @@
 #include "runtime/wire/error_code.hpp"
 
 namespace troupe::kafka {
+
+namespace {
+
+/// An actor must go on reading its replays after it has lost the ACL of a former input.
+bool is_replay_topic_of_client(const session_environment& session, const metadata::metadata_image& image,
+                               std::string_view topic) {
+  const auto name = topic.substr(0, topic.rfind('-'));
+  const auto* actor = image.actors().find(std::string{name});
+  if (actor == nullptr || topic != metadata::owned_topic(name, metadata::topic_role::replay))
+    return false;
+  const auto stated = metadata::value_or_empty(*actor, "principal");
+  const auto native = metadata::value_or_empty(session.options->defaults.node().built_in, "native.principal");
+  return session.principal.name == (stated.empty() ? native : stated);
+}
+
+} // namespace
 
 bool permissions::authorize(acl_operation operation, acl_resource resource, std::string_view name,
                             std::string_view request) const {
@@ -34,7 +50,8 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
     const security::authorizer only_acls{{}, false};
     if (inputs && only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
       return true;
-    if (operation == acl_operation::read && !std::ranges::all_of(metadata::copied_from(*topic), allows))
+    if (operation == acl_operation::read && !std::ranges::all_of(metadata::originals_of(*image_, *topic), allows)
+        && !(inputs && is_replay_topic_of_client(*environment_, *image_, name)))
       return false;
     if (!inputs)
       return true;

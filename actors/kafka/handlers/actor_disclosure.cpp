@@ -3,6 +3,8 @@
 #include "actors/kafka/access/permissions.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_secrets.hpp"
+#include "runtime/metadata/copied_records.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/security/crypto.hpp"
 
 #include <algorithm>
@@ -24,6 +26,10 @@ bool may_read_records_of(const permissions& client, const std::string& name) {
   if (topics.empty() && !may_define_actors(client)) // it may write to any topic
     return false;
   topics.insert(topics.end(), actor->tables.begin(), actor->tables.end());
+  // A replayed letter may be of a former input.
+  if (const auto* replays = client.image().find_topic(metadata::owned_topic(name, metadata::topic_role::replay)))
+    for (const auto original : metadata::originals_of(client.image(), *replays))
+      topics.emplace_back(original);
   return std::ranges::all_of(
       topics, [&](const std::string& topic) { return client.has(acl_operation::read, acl_resource::topic, topic); });
 }
