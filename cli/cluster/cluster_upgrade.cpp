@@ -1,4 +1,6 @@
 // troupe cluster upgrade: finalizes a rolling upgrade by raising every feature to the newest level.
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/builtin/builtin_actors.hpp"
 #include "actors/operations/tier/borrowed_objects.hpp"
 #include "actors/operations/tier/first_backups.hpp"
 #include "cli/commands.hpp"
@@ -10,6 +12,7 @@
 #include "runtime/wire/update_features.hpp"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <ostream>
 
@@ -62,6 +65,23 @@ bool reaches(const upgrade_plan& changes, metadata::metadata_level gate) {
   return level != changes.end() && level->second.from < number && level->second.to >= number;
 }
 
+/// The controller knows a node without a broker only while that runs, and could not let an older one return.
+result<void> check_programs_are_running(admin_client& client) {
+  const auto workers = admin_requests::list_workers(client);
+  const auto actors = admin_requests::list_actors(client);
+  if (!workers || !actors) // finalizing needs no permission to list them
+    return {};
+  for (const auto& [name, actor] : *actors) {
+    const auto has_type = [&](const auto& host) { return std::ranges::contains(host.types, actor.type); };
+    if (!actor.paused && !builtin_traits(actor) && std::ranges::none_of(*workers, has_type))
+      return fail(errc::busy, std::format("nothing was changed: no running node has the type of actor '{0}', so it is "
+                                          "unknown whether its program is upgraded. Start that program, or pause the "
+                                          "actor with `troupe actor pause {0}`",
+                                          name));
+  }
+  return {};
+}
+
 std::vector<std::string> borrowing_notes(admin_client& client) {
   std::vector<std::string> notes;
   for (const auto& topic : operations::borrowing_topics(
@@ -112,6 +132,9 @@ int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, admin
   auto changes = plan_upgrade(client);
   if (!changes)
     return report(to, changes.error());
+  if (reaches(*changes, metadata::metadata_level::latest))
+    if (const auto known = check_programs_are_running(client); !known)
+      return report(to, known.error());
   const auto notes = upgrade_notes(client, *changes);
   wire::update_features_request request{client.options().wire_timeout_ms(), {}, arguments.is_dry_run};
   for (const auto& [feature, change] : *changes)
