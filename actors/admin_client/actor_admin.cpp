@@ -3,7 +3,6 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/metadata/command_pause.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
@@ -181,27 +180,24 @@ std::vector<std::string> unassigned_instances(admin_client& admin, const actors_
   return problems;
 }
 
-result<bool> is_paused_by_command(admin_client& admin, const metadata::actor_definition& actor) {
+result<metadata::actor_pause> read_pause(admin_client& admin, const metadata::actor_definition& actor) {
   if (!actor.paused)
-    return false;
+    return metadata::actor_pause{};
   const std::string key{metadata::actor_paused_key};
   return describe_actor_resources(admin, {actor.name}, std::vector{key}).transform([&](auto&& described) {
-    return described[actor.name][key] == metadata::command_pause_value;
+    return metadata::parse_pause(described[actor.name][key]);
   });
 }
 
-result<void> pause_for_command(admin_client& admin, const metadata::actor_definition& actor, bool validate_only) {
-  if (actor.paused && !actor.retiring && !validate_only)
-    return {};
-  if (!actor.paused && !actor.retiring) {
-    const admin_client::config_changes change{
-        {std::string{metadata::actor_paused_key}, std::string{metadata::command_pause_value}}};
-    // A controller of an older release refuses that value.
-    if (auto paused = alter_actor(admin, actor.name, change, validate_only);
-        paused || paused.error() != errc::invalid_config)
-      return paused;
-  }
-  return control_actor(admin, actor.name, actor_control::pause, validate_only);
+result<void> store_pause(admin_client& admin, const metadata::actor_definition& actor,
+                         const metadata::actor_pause& pause, bool validate_only) {
+  admin_client::config_changes changes{{std::string{metadata::actor_paused_key}, to_config_value(pause)}};
+  if (actor.retiring)
+    changes.emplace_back(metadata::actor_retiring_key, "false");
+  auto paused = alter_actor(admin, actor.name, changes, validate_only);
+  if (!paused && paused.error() == errc::invalid_config) // the controller of an older release records no reason
+    return control_actor(admin, actor.name, actor_control::pause, validate_only);
+  return paused;
 }
 
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control, bool validate_only) {
@@ -227,10 +223,10 @@ result<void> delete_actor_groups(admin_client& admin, const std::string& name) {
   auto actor = find_actor(admin, name);
   if (!actor)
     return fail(std::move(actor));
-  // A paused actor leaves its group. The pause of a rename stays that of a command.
-  const auto is_by_command = is_paused_by_command(admin, *actor).value_or(false);
-  const std::string value{is_by_command ? metadata::command_pause_value : "true"};
-  if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, value}}); !paused)
+  // A paused actor leaves its group.
+  if (auto paused = actor->paused ? result<void>{}
+                                  : alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}});
+      !paused)
     return paused;
   if (actor->is_queue())
     if (auto deleted = delete_group_once_empty(admin, worker::instances_group(name)); !deleted)

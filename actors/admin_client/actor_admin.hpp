@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/metadata/command_pause.hpp"
 #include "runtime/worker/placement/report.hpp"
 
 #include <troupe/admin.hpp>
@@ -28,11 +29,11 @@ result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, cons
 std::vector<std::string> unassigned_instances(admin_client& admin, const actors_by_name& actors,
                                               const std::vector<worker::node_report>& workers);
 
-/// Whether a command has paused it, and has not finished; see runtime/metadata/command_pause.hpp.
-result<bool> is_paused_by_command(admin_client& admin, const metadata::actor_definition& actor);
-/// Pauses it in that way, unless it is paused already.
-result<void> pause_for_command(admin_client& admin, const metadata::actor_definition& actor,
-                               bool validate_only = false);
+/// Why it is paused. Empty if it is not.
+result<metadata::actor_pause> read_pause(admin_client& admin, const metadata::actor_definition& actor);
+/// Pauses it for that reason.
+result<void> store_pause(admin_client& admin, const metadata::actor_definition& actor,
+                         const metadata::actor_pause& pause, bool validate_only = false);
 
 enum class actor_control : std::uint8_t { pause, resume, restart };
 

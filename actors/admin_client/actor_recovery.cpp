@@ -17,8 +17,8 @@ result<recovery_target> find_recovery_target(admin_client& admin, const std::str
   auto placed = find_actor(admin, name);
   if (placed || placed.error() != errc::not_found)
     return placed.and_then([&](const metadata::actor_definition& actor) {
-      return is_paused_by_command(admin, actor).transform([&](bool is_by_command) {
-        return recovery_target{.actor = actor, .is_paused_by_user = actor.paused && !is_by_command};
+      return read_pause(admin, actor).transform([&](const metadata::actor_pause& pause) {
+        return recovery_target{.actor = actor, .pause = pause};
       });
     });
   auto committed = admin.committed_offsets(name);
@@ -134,19 +134,31 @@ void skip_timer(const worker::record_id& timer, client::offset_map& commits, cli
 
 } // namespace
 
-result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change) {
+result<void> while_stopped(admin_client& admin, const std::string& name, const std::string& command,
+                           const std::function<result<void>()>& change) {
   auto target = find_recovery_target(admin, name);
   if (!target)
     return fail(std::move(target));
-  auto must_pause = target->is_placed && !target->is_paused_by_user;
-  if (auto paused = must_pause ? pause_for_command(admin, target->actor) : result<void>{}; !paused)
+  if (!target->pause.command.empty() && target->pause.command != command)
+    return std::unexpected{metadata::unfinished_command_error(name, target->pause)};
+  const auto must_pause = target->is_placed && !target->is_paused_by_user();
+  if (auto paused =
+          must_pause ? store_pause(admin, target->actor, {.is_by_command = true, .command = command}) : result<void>{};
+      !paused)
     return fail(paused.error().code,
                 "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
+  const auto is_own_pause = [&] {
+    return read_pause(admin, {.name = name, .paused = true}).transform([](const auto& pause) {
+      return pause.is_by_command;
+    });
+  };
+  const auto is_recorded = must_pause && is_own_pause().value_or(false);
   auto changed = await_no_members(admin, name).and_then(change);
   // A node may start the actor for an earlier resume before it learns of the pause.
   if (!changed && changed.error() == errc::unknown_member)
     changed = fail(errc::group_not_empty, "actor '" + name + "' was still starting, so run the command again");
-  if (auto resumed = must_pause ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
+  const auto must_resume = must_pause && (!is_recorded || is_own_pause().value_or(true));
+  if (auto resumed = must_resume ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
     return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
                                           + "the actor stays paused until `troupe actor resume " + name
                                           + "`: " + resumed.error().detail);
@@ -192,7 +204,7 @@ result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, cons
 }
 
 result<void> skip_records(admin_client& admin, const std::string& name, const std::vector<worker::record_id>& records) {
-  return while_stopped(admin, name, [&]() -> result<void> {
+  return while_stopped(admin, name, "skip", [&]() -> result<void> {
     auto commits = fetch_group_commits(admin, name, true);
     if (!commits)
       return fail(std::move(commits));

@@ -12,15 +12,19 @@ namespace troupe::admin_requests {
 struct recovery_target {
   metadata::actor_definition actor; ///< of a job: its name, and the inputs that have commits
   bool is_placed = true;
-  bool is_paused_by_user = false;
+  metadata::actor_pause pause{};
+
+  bool is_paused_by_user() const { return actor.paused && !pause.is_by_command; }
 };
 
 std::int64_t wall_ms_of(const admin_client& admin);
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name);
 /// Waits until the instances of a paused actor have left its group.
 result<void> await_no_members(admin_client& admin, const std::string& name);
-/// Resumes the actor whatever the outcome, unless a user has paused it.
-result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change);
+/// Resumes the actor whatever the outcome, unless a user has paused it before or meanwhile. `command` names the
+/// change, as in "a rescale"; an actor that another command has paused is refused.
+result<void> while_stopped(admin_client& admin, const std::string& name, const std::string& command,
+                           const std::function<result<void>()>& change);
 /// What it takes to create the topic again.
 result<admin_client::new_topic> settings_of_topic(admin_client& admin, const admin_client::topic_info& topic);
 

@@ -38,8 +38,9 @@ result<void> close_windows(admin_client& admin, const std::string& name, std::in
     return fail(std::move(target));
   if (target->actor.is_queue() || target->actor.inputs.empty())
     return fail(errc::invalid_argument, "actor '" + name + "' is a queue or has no inputs, so it has no windows");
-  return admin_requests::while_stopped(
-      admin, name, [&] { return store_close_request(admin, name, target->actor.inputs, until_ms); });
+  return admin_requests::while_stopped(admin, name, "closing of windows", [&] {
+    return store_close_request(admin, name, target->actor.inputs, until_ms);
+  });
 }
 
 result<bool> is_closing_windows(admin_client& admin, const std::string& name) {

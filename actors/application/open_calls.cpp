@@ -87,7 +87,9 @@ result<std::vector<listed_call>> cancel_calls(admin_client& admin, const std::st
       add_cancellation(call, write.records[state->changelog->name]);
     return write_atomically(admin, std::move(write));
   };
-  return admin_requests::while_stopped(admin, actor, cancel).transform([&] { return std::move(calls); });
+  return admin_requests::while_stopped(admin, actor, "cancellation", cancel).transform([&] {
+    return std::move(calls);
+  });
 }
 
 } // namespace troupe::application_support

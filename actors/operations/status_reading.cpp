@@ -20,7 +20,6 @@
 #include "runtime/wire/describe_log_dirs.hpp"
 
 #include <algorithm>
-#include <format>
 
 namespace troupe::operations {
 
@@ -131,10 +130,9 @@ void check_actors(admin_client& client, cluster_status& status) {
     std::ranges::move(topology::actor_warnings(*workers, actor, admin_requests::wall_ms_of(client),
                                                known_traits(actor, *workers).value_or(handler_traits{})),
                       std::back_inserter(status.warnings));
-    if (admin_requests::is_paused_by_command(client, actor).value_or(false))
-      status.warnings.push_back(std::format("actor {0} is paused by a command that has not finished; if that was "
-                                            "interrupted, run it again or `troupe actor resume {0}`",
-                                            name));
+    const auto pause = admin_requests::read_pause(client, actor).value_or(metadata::actor_pause{});
+    if (!pause.command.empty())
+      status.warnings.push_back(metadata::unfinished_command_error(name, pause).detail);
   }
 }
 

@@ -140,6 +140,9 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
     return report(to, allowed.error());
   }
   show_actor_reset(arguments, to, *plan);
+  if (!arguments.only_shows
+      && admin_requests::find_actor(admin, plan->name).value_or(metadata::actor_definition{}).paused)
+    to.err << "note: the actor stays paused until `troupe actor resume " << plan->name << "`\n";
   return exit_done;
 }
 

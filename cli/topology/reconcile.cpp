@@ -19,6 +19,7 @@
 #include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/topology/builtin_plan.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -312,6 +313,25 @@ void refuse_stalling_changes(const acl_review& review, topology::plan& planned) 
   }
 }
 
+/// Its first late record would stop such an actor.
+void refuse_taken_letter_topics(const planning& plan, const topology::cluster_state& actual, topology::plan& planned) {
+  for (auto& [what, how] : planned.changes) {
+    if (!std::holds_alternative<topology::configure_actor>(how))
+      continue;
+    const auto& actor = plan.desired.actors.at(what.name);
+    const auto letters = metadata::letter_topic(actor);
+    const auto traits = topology::traits_of(plan.desired.traits, actor.name);
+    if (!actor.uses_failed_topic() || !traits.has_windows || traits.has_late_output || !actual.topics.contains(letters))
+      continue;
+    const auto standing = operations::standing_of(plan.admin, actor, metadata::topic_role::failed);
+    if (!standing || standing->is != operations::topic_standing::kind::foreign)
+      continue;
+    what.is_refused = true;
+    what.details.push_back("its late records would go to " + letters + ", which is not its topic");
+    what.details.emplace_back("set dead_letter_topic, or late_records = \"drop\"");
+  }
+}
+
 /// Adds what only the cluster's ACLs and topics can tell. `made` has the steps that change ACLs.
 result<void> review_actor_changes(const planning& plan, topology::plan_scope scope,
                                   const topology::cluster_state& actual, topology::plan& planned,
@@ -322,15 +342,18 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   if (!review)
     return fail(std::move(review));
   refuse_stalling_changes(*review, planned);
+  refuse_taken_letter_topics(plan, actual, planned);
   if (scope != topology::plan_scope::everything)
     return {};
   config::append(made.warnings, std::move(review->notes));
   const auto is_resumed = [&](const metadata::actor_definition& actor) {
-    const auto rescales_it = [&](const auto& one) {
-      return one.what.name == actor.name && std::holds_alternative<topology::rescale_actor>(one.how);
+    const auto moves_it = [&](const auto& one) {
+      return one.what.name == actor.name
+             && (std::holds_alternative<topology::rescale_actor>(one.how)
+                 || std::holds_alternative<topology::rename_actor>(one.how));
     };
-    return std::ranges::any_of(planned.changes, rescales_it)
-           && admin_requests::is_paused_by_command(plan.admin, actor).value_or(false);
+    return std::ranges::any_of(planned.changes, moves_it)
+           && admin_requests::read_pause(plan.admin, actor).value_or(metadata::actor_pause{}).is_by_command;
   };
   for (const auto& [name, actor] : actual.actors)
     if (actor.paused && plan.desired.actors.contains(name) && !is_resumed(actor))

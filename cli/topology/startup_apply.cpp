@@ -131,7 +131,9 @@ bool startup_apply::run(const step& one) {
   if ((!creates && !updates) || (creates_topic && !topics_left_.contains(what.name)))
     return true;
   if (what.is_refused)
-    print_once(subject + ": not applied, because its new defaults need an ACL that it lacks; `troupe plan` names it");
+    print_once(
+        subject
+        + ": not applied, because its new defaults need an ACL or a topic that it lacks; `troupe plan` names it");
   else if (what.discards_data)
     print_once(subject + ": not applied, because the change discards data; use `troupe apply`");
   else if (auto done = one.run())

@@ -113,7 +113,7 @@ private:
     if (const auto refused = std::ranges::find_if(steps_, [](auto& one) { return one.change.is_refused; });
         refused != steps_.end())
       return report(to_, "nothing was changed: actor '" + printable(refused->change.name)
-                             + "' would stop, because it lacks an ACL that its new defaults need");
+                             + "' would stop, because it lacks an ACL or a topic that its new defaults need");
     if (arguments_.is_dry_run)
       return check_steps();
     if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }))

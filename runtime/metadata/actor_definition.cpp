@@ -266,7 +266,8 @@ result<actor_definition> parse_actor(std::string name, const actor_configs& conf
     auto* option = find_actor_option(key);
     if (!option)
       return std::unexpected(unknown_actor_option(key, true, value));
-    if (auto valid = validate_value(*option, value); !valid)
+    const auto choice = key == actor_paused_key ? value.substr(0, value.find(':')) : value; // see command_pause.hpp
+    if (auto valid = validate_value(*option, choice); !valid)
       return fail(std::move(valid));
     if (key.starts_with(actor_option_prefix))
       actor.options.emplace(key.substr(actor_option_prefix.size()), value);

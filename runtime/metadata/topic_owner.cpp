@@ -85,8 +85,9 @@ error unowned_topic_error(std::string_view actor, topic_role role) {
   const auto topic = owned_topic(actor, role);
   return {errc::in_use,
           "topic '" + topic + "' has had records and does not belong to actor '" + name
-              + "': delete the topic, give the actor another name, or hand the topic over with `troupe actor adopt "
-              + name + " " + topic + "`"};
+              + (role == topic_role::failed ? "': set a dead_letter_topic, " : "': ")
+              + "delete the topic, give the actor another name, or hand the topic over with `troupe actor adopt " + name
+              + " " + topic + "`"};
 }
 
 } // namespace troupe::metadata

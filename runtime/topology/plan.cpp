@@ -175,6 +175,13 @@ private:
     plan_.changes.push_back({std::move(what), create_topic{std::move(completed)}});
   }
 
+  /// With exactly-once, a file belongs to one instance.
+  bool claims_one_file(const metadata::actor_definition& actor) const {
+    const auto path = value_in(actor.options, "path");
+    return declared_traits(actor).writes_files && actor.guarantee == metadata::actor_guarantee::exactly_once
+           && !is_singleton(actor) && !path.empty() && !path.contains("{partition}");
+  }
+
   void resize(const std::string& name, std::int32_t wanted, std::int32_t existing) {
     if (wanted == 0 || wanted == existing)
       return;
@@ -192,6 +199,11 @@ private:
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
         what.discard("keys move to other instances of actor " + reader + ", but their state does not"
                      + rescale_advice(reader));
+    for (const auto& [reader, actor] : desired_.actors)
+      if (existing == 1 && std::ranges::contains(actor.inputs, name) && claims_one_file(actor))
+        plan_.problems.push_back({"topic", name, "partitions",
+                                  "the new instances of actor '" + reader + "' could not write its file",
+                                  "put {partition} in its path, or set placement = \"singleton\""});
     plan_.changes.push_back({std::move(what), add_partitions{wanted}});
   }
 
@@ -419,6 +431,19 @@ private:
       what.discard(std::move(loss));
   }
 
+  /// Of a new actor.
+  void mark_takeovers(const metadata::actor_definition& actor, change& what) const {
+    const auto replays = metadata::owned_topic(actor.name, metadata::topic_role::replay);
+    const auto has_group = actual_.groups.contains(actor.name);
+    if (has_group)
+      what.discard("takes over the existing group " + actor.name + ", whose consumers would miss records");
+    if (has_group && !actor.is_queue() && actual_.topics.contains(replays))
+      what.details.push_back("if " + replays + " is that of a former actor, it handles the records that wait there");
+    if (const auto group = worker::instances_group(actor.name); actor.is_queue() && actual_.groups.contains(group))
+      what.discard("takes over the existing group " + group
+                   + ", which then refuses its consumers and is deleted with the actor");
+  }
+
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
     if (existing && existing->mode != wanted.mode)
       return plan_.problems.push_back({"actor", wanted.name, "mode",
@@ -458,8 +483,8 @@ private:
       if (!desired_.topics.contains(table) && (existing == nullptr || !std::ranges::contains(existing->tables, table)))
         what.details.push_back("topic " + table
                                + " gets retention.ms = -1, unless it sets a retention or cleanup.policy");
-    if (!existing && actual_.groups.contains(wanted.name))
-      what.discard("takes over the existing group " + wanted.name + ", whose consumers would miss records");
+    if (!existing)
+      mark_takeovers(wanted, what);
     if (const auto* former = existing ? nullptr : former_name(wanted))
       what.discard("looks like actor " + *former
                    + " under another name, but starts without its state and offsets, and repeats its "

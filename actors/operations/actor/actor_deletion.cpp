@@ -44,7 +44,8 @@ result<void> delete_with_state(admin_client& admin, const actor_deletion& plan) 
   };
   if (auto paused = admin_requests::control_actor(admin, name, admin_requests::actor_control::pause); !paused)
     return paused;
-  return admin_requests::while_stopped(admin, name, delete_topics)
+  return admin_requests::await_no_members(admin, name)
+      .and_then(delete_topics)
       .and_then([&] { return delete_actor_and_offsets(admin, name); })
       .transform_error([&](const error& why) {
         const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
@@ -106,8 +107,9 @@ result<void> delete_actor_and_offsets(admin_client& admin, const std::string& na
   if (!actor->is_queue())
     return admin_requests::delete_actor(admin, name);
   return admin_requests::control_actor(admin, name, admin_requests::actor_control::pause)
-      .and_then(
-          [&] { return admin_requests::while_stopped(admin, name, [&] { return dismiss_failed_jobs(admin, name); }); })
+      .and_then([&] {
+        return admin_requests::while_stopped(admin, name, "deletion", [&] { return dismiss_failed_jobs(admin, name); });
+      })
       .and_then([&] { return admin_requests::delete_actor(admin, name); });
 }
 

@@ -18,8 +18,11 @@ namespace troupe::operations {
 
 namespace {
 
+constexpr auto rename_command = "rename";
+
 /// Pause the old actor, copy, define the new one as paused, delete the old offsets, give up the old topics, delete the
-/// old actor, resume. Until the old actor is deleted, the command can be repeated, and no other can have its name.
+/// old actor, resume. Until the old actor is deleted, no other can have its name, and the controller does not let it
+/// resume. The command can be repeated after any step.
 class actor_rename {
 public:
   actor_rename(admin_client& admin, std::string from, std::string to)
@@ -27,6 +30,9 @@ public:
 
   result<bool> run(bool is_dry_run) {
     auto actor = admin_requests::find_actor(admin_, from_);
+    if (!actor && actor.error() == errc::not_found && lacks_only_resume())
+      return admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume, is_dry_run)
+          .transform([] { return false; });
     if (!actor)
       return fail(std::move(actor));
     if (actor->is_queue())
@@ -39,27 +45,37 @@ public:
     if (!incarnation)
       return fail(std::move(incarnation));
     actor->incarnation = *incarnation;
-    const auto is_unfinished = admin_requests::is_paused_by_command(admin_, *actor);
-    if (!is_unfinished)
-      return is_unfinished;
-    const auto was_paused = actor->paused && !*is_unfinished;
+    const auto earlier = admin_requests::read_pause(admin_, *actor);
+    if (!earlier)
+      return std::unexpected{earlier.error()};
+    const auto was_paused = actor->paused && !earlier->is_by_command;
     auto configs = to_configs(*actor);
     configs[std::string{metadata::actor_paused_key}] = "true";
     auto checked = fetch_group_commits(admin_, from_, false)
                        .and_then([&](const auto& commits) {
+                         // Another rename has the only offsets.
+                         if (commits.empty() && !earlier->renamed_to.empty() && earlier->renamed_to != to_)
+                           return result<void>{std::unexpected{metadata::unfinished_command_error(from_, *earlier)}};
                          return application_support::check_no_pending_repeats(from_, commits);
                        })
                        .and_then([&] { return check_new_name(); })
                        .and_then([&] { return find_copied_roles(*actor); });
-    auto paused = checked.and_then([&] { return check_may_move_replays(is_dry_run); })
-                      .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })
-                      .and_then([&] { return admin_requests::pause_for_command(admin_, *actor, is_dry_run); });
+    auto paused =
+        checked.and_then([&] { return check_may_move_replays(is_dry_run); })
+            .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })
+            .and_then([&] {
+              return admin_requests::store_pause(admin_, *actor, {!was_paused, rename_command, to_}, is_dry_run);
+            });
     if (!paused || is_dry_run)
       return paused.transform([&] { return was_paused; });
-    return admin_requests::await_no_members(admin_, from_)
-        .and_then([&] { return copy(*actor); })
+    const auto copied = admin_requests::await_no_members(admin_, from_).and_then([&] { return copy(*actor); });
+    if (!copied && !has_copy_) // it still has everything, so it may be resumed
+      std::ignore = admin_requests::store_pause(admin_, *actor, {!was_paused, rename_command});
+    return copied.and_then([&] {
+                   return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
+                 })
         .and_then([&] {
-          return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
+          return admin_requests::store_pause(admin_, {to_}, {!was_paused, rename_command});
         })
         .and_then([&] { return copy_grants(admin_, from_, to_); })
         .and_then([&] { return admin_requests::delete_actor_groups(admin_, from_); })
@@ -74,6 +90,18 @@ public:
   }
 
 private:
+  bool is_copy(const client::offset_map& commits) const {
+    return !commits.empty() && std::ranges::all_of(commits, [this](const auto& one) {
+      return worker::parse_input_mark(one.second.metadata).renamed == origin_;
+    });
+  }
+
+  bool lacks_only_resume() {
+    const auto renamed = admin_requests::find_recovery_target(admin_, to_);
+    return renamed && renamed->pause.command == rename_command && renamed->pause.renamed_to.empty()
+           && is_copy(fetch_group_commits(admin_, to_, false).value_or(client::offset_map{}));
+  }
+
   /// Only what an interrupted rename has left may exist under the new name.
   result<void> check_new_name() {
     auto existing = admin_requests::find_actor(admin_, to_);
@@ -87,9 +115,7 @@ private:
     auto commits = fetch_group_commits(admin_, to_, true);
     if (!commits)
       return fail(std::move(commits));
-    has_copy_ = !commits->empty() && std::ranges::all_of(*commits, [this](const auto& one) {
-      return worker::parse_input_mark(one.second.metadata).renamed == origin_;
-    });
+    has_copy_ = is_copy(*commits);
     if (!has_copy_ && existing)
       return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
     if (!has_copy_

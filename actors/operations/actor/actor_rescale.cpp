@@ -125,7 +125,7 @@ public:
       checked = plan(false);
     else if (checked)
       checked = await_upstream().and_then([this] {
-        return admin_requests::while_stopped(admin_, name_,
+        return admin_requests::while_stopped(admin_, name_, "rescale",
                                              [this] { return plan(true).and_then([this] { return carry_out(); }); });
       });
     if (checked)
@@ -159,7 +159,7 @@ private:
     if (target->is_placed && worker::names_repartition_topic(actor))
       return fail(errc::invalid_argument,
                   "it uses topic '" + repartition_ + "', whose name a rescale needs: rename the actor");
-    report_.stays_paused = target->is_paused_by_user;
+    report_.stays_paused = target->is_paused_by_user();
     inputs_ = actor.inputs;
     std::erase(inputs_, repartition_);
     if (auto owned = check_owners(target->is_placed ? actor : metadata::actor_definition{name_}); !owned)

@@ -23,14 +23,19 @@ result<void> create_changelog_again(admin_client& admin, const actor_reset& plan
                    : result<void>{};
 }
 
-/// A reset needs no permission for the dead-letter topic, so a failure is ignored.
-void pass_dead_letters(admin_client& admin, const actor_reset& plan) {
-  if (plan.dead_letter_topic.empty())
-    return;
-  auto ends =
-      admin.list_offsets(plan.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{});
-  if (std::erase_if(ends, [](const auto& one) { return one.second == offset{0}; }); !ends.empty())
-    (void)admin.commit_offsets(plan.name, {{plan.dead_letter_topic, ends}});
+/// One commit also passes the dead letters, whose records are read again. A reset needs no permission for their topic.
+result<void> store_reset_commits(admin_client& admin, const actor_reset& plan, const client::offset_map& commits) {
+  auto with_letters = commits;
+  if (!plan.dead_letter_topic.empty())
+    for (const auto& [partition, end] :
+         admin.list_offsets(plan.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{}))
+      if (end > offset{0})
+        with_letters[{plan.dead_letter_topic, partition}] = {end};
+  return store_group_commits(admin, plan.name, with_letters).or_else([&](const error& why) -> result<void> {
+    if (why == errc::topic_authorization_failed || why == errc::permission_denied)
+      return store_group_commits(admin, plan.name, commits);
+    return fail(why.code, why.detail);
+  });
 }
 
 /// Inputs that are read again are repartitioned again. An entity forwards records only if it finds the topic.
@@ -255,7 +260,7 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
 result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
   if (auto allowed = check_may_empty_topics(admin, plan); !allowed)
     return allowed;
-  return admin_requests::while_stopped(admin, plan.name, [&]() -> result<void> {
+  return admin_requests::while_stopped(admin, plan.name, "reset", [&]() -> result<void> {
     if (plan.is_queue)
       return admin.alter_share_offsets(plan.name, *plan.offsets);
     auto commits = fetch_group_commits(admin, plan.name, true);
@@ -282,11 +287,13 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
       for (auto [partition, next] : offsets)
         (*commits)[{topic, partition}] = {next, no_leader_epoch,
                                           words_after_reset(before[{topic, partition}], reset_ms)};
-    if (plan.changelog)
+    // An interrupted reset may have deleted the changelog already.
+    const auto had_state = std::ranges::any_of(
+        before, [](const auto& one) { return worker::parse_input_mark(one.second.metadata).changelog.has_value(); });
+    if (plan.changelog || had_state)
       note_start_of_state(*commits);
-    if (auto stored = store_group_commits(admin, plan.name, *commits); !stored)
+    if (auto stored = store_reset_commits(admin, plan, *commits); !stored)
       return stored;
-    pass_dead_letters(admin, plan);
     return plan.changelog ? create_changelog_again(admin, plan, is_source) : result<void>{};
   });
 }

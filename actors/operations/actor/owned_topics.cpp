@@ -341,7 +341,8 @@ result<void> adopt_topic(admin_client& admin, const topic_adoption& plan) {
     return {};
   if (!plan.uses_commits)
     return store_owner(admin, plan.actor, plan.role, false);
-  return admin_requests::while_stopped(admin, plan.actor, [&] { return refer_to_topic(admin, plan); });
+  return admin_requests::while_stopped(admin, plan.actor, "handover of a topic",
+                                       [&] { return refer_to_topic(admin, plan); });
 }
 
 } // namespace troupe::operations

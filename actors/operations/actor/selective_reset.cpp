@@ -527,7 +527,8 @@ result<selective_reset> run_selective_reset(admin_client& admin, selective_reset
   auto write = [&](const admin_client::topic_info& replays) {
     if (!plan.has_state)
       return application_support::write_atomically(admin, reset_transaction(plan, replays, 0, wall_time(admin)));
-    return admin_requests::while_stopped(admin, name, [&] { return reset_stopped_keys(admin, plan, replays, newer); });
+    return admin_requests::while_stopped(admin, name, "reset of a selection",
+                                         [&] { return reset_stopped_keys(admin, plan, replays, newer); });
   };
   const auto done = check_may_reset_selection(admin, plan)
                         .and_then([&] { return open_replay_topic(admin, plan.actor); })

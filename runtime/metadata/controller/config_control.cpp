@@ -416,11 +416,14 @@ error config_control::alter_actor(const altered_resource& wanted) {
     if (known == nullptr && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     actor->incarnation = incarnation_after(into(), owner.current, *actor);
+    auto pause = pause_after(wanted.name, value_or_empty(owner.current, actor_paused_key),
+                             value_or_empty(*after, actor_paused_key));
+    if (!pause)
+      return std::move(pause).error();
     add(originals_records(image(), *actor));
-    const auto is_command_pause = value_or_empty(*after, actor_paused_key) == command_pause_value;
     after = with_version(owner.current, std::move(*actor), image().level());
-    if (is_command_pause && image().level() >= metadata_level::recorded_owners)
-      (*after)[std::string{actor_paused_key}] = command_pause_value;
+    if (!pause->empty() && image().level() >= metadata_level::recorded_owners)
+      (*after)[std::string{actor_paused_key}] = std::move(*pause);
   }
   if (*after == owner.current)
     return {};

@@ -10,6 +10,7 @@ from commands import on_terminal
 from report import Cases, check, check_contains, check_equal, expect, main
 
 cases = Cases("replay")
+ACTOR_RESOURCE = 64
 KEYS = ["ada", "bob", "eve", "joe", "kim", "lee"]
 STATELESS = "function handle(record) BUG troupe.send('@-out', record.key, record.topic) end"
 COUNTING = (
@@ -238,14 +239,14 @@ def a_replayed_letter_displaces_no_waiting_record_of_a_delay(broker):
 @cases.case
 def the_topics_of_copies_are_no_more_public_than_the_input(_):
     settings = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "allow_scripts": "true"}
-    settings |= {"super_users": "User:native", "group_initial_rebalance_delay_ms": 0}
+    settings |= {"group_initial_rebalance_delay_ms": 0}
     with node.Node(process.workdir("replay-open"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as broker:
         make_letters(broker, "pay", STATELESS)
         broker.run("topic", "alter", "pay-in", "--option", "remote.log.copy.disable=true", "--yes")
         check_replay(broker, "pay")
         check_contains(broker.run("topic", "describe", "pay-replay").out, "remote.log.copy.disable")
         broker.consume("pay-replay")
-        broker.run("acl", "add", "--user", "alice", "--operation", "all", "--topic", "pay-in")
+        broker.run("acl", "add", "--user", "native", "--operation", "all", "--topic", "pay-in")
         check_contains(broker.consume("pay-replay", code=1).err, "Read")
         check_contains(broker.produce("pay-replay", ["forged"], code=1).err, "needs Write")
         file = broker.folder / "pay.toml"
@@ -253,6 +254,12 @@ def the_topics_of_copies_are_no_more_public_than_the_input(_):
         broker.run("apply", file, "--yes", deadline_s=90)
         check_contains(broker.consume("pay-replay", code=1).err, "copied.from")
         check_contains(broker.run("topic", "describe", "pay-replay").out, "pay-in,open")
+        broker.run("acl", "add", "--user", "alice", "--operation", "all", "--topic", "pay-in")
+        broker.run("acl", "remove", "--user", "native", "--operation", "all", "--topic", "pay-in")
+        for count in (1, 2):  # the actor still reads its replays
+            broker.produce("open", ["{}"])
+            expect(lambda: committed(broker, "pay-out").count("open"), count, "the outputs of the new input")
+        check("permission denied" not in broker.run("actor", "describe", "pay").out, "the actor has no error")
         broker.run("actor", "delete", "pay", "--yes")
         check_contains(broker.consume("pay-replay", code=1).err, "Read")
         broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "read", "--topic", "pay-in")
@@ -309,7 +316,8 @@ def a_command_that_runs_again_ends_its_own_pause_and_not_that_of_a_user(broker):
         process.wait_until(lambda: is_paused() or command.poll() is not None, 90, "the pause")
         command.kill()
     if is_paused():  # a rescale takes over a second, so only a very busy machine misses it
-        check_contains(broker.run("status", code=None).text, "halted is paused by a command")
+        check_contains(broker.run("status", code=None).text, "'halted' is paused by a rescale")
+        check_contains(broker.refused("actor", "reset", "halted", "--yes"), "is paused by a rescale")
     broker.run(*rescale, deadline_s=90)
     expect(is_paused, False, "the pause after the second run")
     broker.run("actor", "pause", "halted")
@@ -327,6 +335,71 @@ def more_partitions_before_a_delay_discard_nothing(broker):
         broker.produce("soon", ["{}"], "--partition", partitions - 1)
         broker.run("actor", "wait", "later", deadline_s=90)
     check("rescale" not in broker.run("topic", "alter", "soon", "--partitions", 3).text, "no rescale is advised")
+
+
+def store_pause(broker, actor, value):
+    """Leaves what a command leaves if it is killed at that step."""
+    with broker.connect() as connection:
+        check_equal(connection.set_config(ACTOR_RESOURCE, actor, "paused", value)[0], 0, "the pause")
+
+
+@cases.case
+def only_the_rename_ends_the_pause_of_an_unfinished_rename(broker):
+    make_letters(broker, "former", COUNTING)
+    store_pause(broker, "former", "by-command:rename:latter")
+    broker.run("actor", "pause", "former")
+    for command in (["resume", "former"], ["reset", "former", "--yes"]):
+        check_contains(broker.refused("actor", *command), "`troupe actor rename former latter`")
+    check_contains(broker.run("status", code=None).text, "`troupe actor rename former latter`")
+    broker.run("actor", "rename", "former", "latter", deadline_s=90)
+    store_pause(broker, "latter", "by-command:rename")
+    broker.run("actor", "rename", "former", "latter", deadline_s=90)
+    broker.run("actor", "wait", "latter", deadline_s=90)
+
+
+@cases.case
+def a_replayed_job_changes_no_table_and_asks_before_it_replaces_a_value(broker):
+    broker.create_topic("prices", configs={"cleanup.policy": "compact"})
+    broker.produce("prices", ["tea:100"], "--key-separator", ":")
+    broker.run("consume", "prices", "--queue", "-g", "notify", "-e", "--acknowledge", "reject")
+    broker.produce("prices", ["tea:200"], "--key-separator", ":")
+    expect(lambda: "is compacted" in broker.run("group", "replay", "notify", code=None).text, True, "the question")
+    broker.run("group", "replay", "notify", "--yes")
+    script = "function handle(record) troupe.send('@-out', record.key, troupe.lookup('prices', 'tea')) end"
+    deploy(broker, "pricing", script, 'tables = ["prices"]', is_broken=False)
+    broker.produce("pricing-in", ["{}"])
+    expect(lambda: committed(broker, "pricing-out"), ["200"], "the price")
+
+
+@cases.case
+def windows_whose_letter_topic_is_taken_are_refused(broker):
+    broker.create_topic("hits-failed")
+    broker.produce("hits-failed", ["of a user"])
+    file = broker.folder / "hits.toml"
+    file.write_text("""
+        topic = [{name = "views"}, {name = "rates"}]
+        actor = [{name = "hits", type = "aggregate", inputs = ["views"], outputs = ["rates"], options.window = "1s"}]""")
+    check_contains(broker.run("apply", file, "--yes", code=1).text, "hits-failed, which is not its topic")
+
+
+@cases.case
+def a_replayed_job_that_was_an_ask_is_not_handled_again(broker):
+    deploy(broker, "bank", COUNTING, "", partitions=1, is_broken=False)
+    broker.run("actor", "ask", "bank", "ada", "{}", deadline_s=90)
+    broker.run("consume", "bank-in", "--queue", "-g", "audit", "-e", "--acknowledge", "reject")
+    expect(lambda: "sent 1" in broker.run("group", "replay", "audit").out, True, "the replay")
+    broker.run("actor", "wait", "bank", deadline_s=90)
+    check_contains(broker.run("actor", "get", "bank", "ada").out, '{"n":1}')
+
+
+@cases.case
+def a_queue_asks_before_it_takes_the_group_of_its_instances(broker):
+    broker.create_topic("news")
+    broker.produce("news", ["1"])
+    broker.run("consume", "news", "-g", "m-instances", "--from-beginning", "-e")
+    file = broker.folder / "m.toml"
+    file.write_text('actor = [{name = "m", type = "copy", mode = "queue", inputs = ["news"], outputs = ["jobs"]}]')
+    check_contains(broker.run("apply", file, code=1).text, "takes over the existing group m-instances")
 
 
 if __name__ == "__main__":
