@@ -16,10 +16,10 @@
 #include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
 #include "cli/topology/file_record.hpp"
+#include "cli/topology/namesake_topics.hpp"
 #include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/topology/builtin_plan.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -269,38 +269,6 @@ result<void> add_security_and_link_steps(const planning& plan, topology::cluster
   return plan_links(plan, actual, into);
 }
 
-/// Whether the actor has a changelog with records before it is created. It is false if the caller may not look.
-result<bool> inherits_state(admin_client& admin, const metadata::actor_definition& actor) {
-  const auto standing = operations::standing_of(admin, actor, metadata::topic_role::changelog);
-  if (!standing && standing.error() != errc::permission_denied)
-    return fail(standing.error().code, standing.error().detail);
-  if (!standing || !standing->is_actors())
-    return false;
-  const auto topic = metadata::changelog_topic(actor.name);
-  return admin.list_offsets(topic, admin_client::earliest).and_then([&](const auto& starts) {
-    return admin.list_offsets(topic, admin_client::latest).transform([&](const auto& ends) { return ends != starts; });
-  });
-}
-
-result<void> mark_inherited_state(admin_client& admin, const topology::desired_state& desired,
-                                  const topology::cluster_state& actual, topology::plan& planned) {
-  for (auto& [what, how] : planned.changes) {
-    const auto changelog = metadata::changelog_topic(what.name);
-    if (what.kind != "actor" || what.action != topology::change_action::create || !actual.topics.contains(changelog)
-        || !may_have_changelog(desired.actors.at(what.name)))
-      continue;
-    if (actual.topics.at(changelog).is_foreign)
-      what.details.push_back("warning: it does not start, because it does not own the existing topic " + changelog
-                             + "; delete that topic, or choose another name");
-    auto inherits = inherits_state(admin, desired.actors.at(what.name));
-    if (!inherits)
-      return fail(std::move(inherits));
-    if (*inherits)
-      what.discard("takes over the state in " + changelog + "; to start empty, delete that topic first");
-  }
-  return {};
-}
-
 void refuse_stalling_changes(const acl_review& review, topology::plan& planned) {
   for (auto& [what, how] : planned.changes) {
     const auto lacking = review.lacking_for_defaults.find(what.name);
@@ -310,25 +278,6 @@ void refuse_stalling_changes(const acl_review& review, topology::plan& planned) 
     for (const auto& need : lacking->second)
       what.details.push_back("with its new defaults, it lacks the ACL " + need);
     what.details.emplace_back("add the ACLs, set grant_acls = true, or set the options marked (default) in the file");
-  }
-}
-
-/// Its first late record would stop such an actor.
-void refuse_taken_letter_topics(const planning& plan, const topology::cluster_state& actual, topology::plan& planned) {
-  for (auto& [what, how] : planned.changes) {
-    if (!std::holds_alternative<topology::configure_actor>(how))
-      continue;
-    const auto& actor = plan.desired.actors.at(what.name);
-    const auto letters = metadata::letter_topic(actor);
-    const auto traits = topology::traits_of(plan.desired.traits, actor.name);
-    if (!actor.uses_failed_topic() || !traits.has_windows || traits.has_late_output || !actual.topics.contains(letters))
-      continue;
-    const auto standing = operations::standing_of(plan.admin, actor, metadata::topic_role::failed);
-    if (!standing || standing->is != operations::topic_standing::kind::foreign)
-      continue;
-    what.is_refused = true;
-    what.details.push_back("its late records would go to " + letters + ", which is not its topic");
-    what.details.emplace_back("set dead_letter_topic, or late_records = \"drop\"");
   }
 }
 
@@ -342,7 +291,9 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   if (!review)
     return fail(std::move(review));
   refuse_stalling_changes(*review, planned);
-  refuse_taken_letter_topics(plan, actual, planned);
+  refuse_taken_letter_topics(plan.admin, plan.desired, actual, planned);
+  if (auto checked = refuse_foreign_replays(plan.admin, plan.desired, actual, planned); !checked)
+    return checked;
   if (scope != topology::plan_scope::everything)
     return {};
   config::append(made.warnings, std::move(review->notes));

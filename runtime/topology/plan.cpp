@@ -433,12 +433,8 @@ private:
 
   /// Of a new actor.
   void mark_takeovers(const metadata::actor_definition& actor, change& what) const {
-    const auto replays = metadata::owned_topic(actor.name, metadata::topic_role::replay);
-    const auto has_group = actual_.groups.contains(actor.name);
-    if (has_group)
+    if (actual_.groups.contains(actor.name))
       what.discard("takes over the existing group " + actor.name + ", whose consumers would miss records");
-    if (has_group && !actor.is_queue() && actual_.topics.contains(replays))
-      what.details.push_back("if " + replays + " is that of a former actor, it handles the records that wait there");
     if (const auto group = worker::instances_group(actor.name); actor.is_queue() && actual_.groups.contains(group))
       what.discard("takes over the existing group " + group
                    + ", which then refuses its consumers and is deleted with the actor");
