@@ -38,6 +38,20 @@ result<std::optional<offset>> end_of_gap(admin_client& admin, const client::name
   });
 }
 
+result<void> check_is_not_renamed(admin_client& admin, const std::string& name) {
+  const auto actors = list_actors(admin);
+  if (!actors)
+    return std::unexpected{actors.error()};
+  for (const auto& [other, actor] : *actors) {
+    const auto pause = read_pause(admin, actor);
+    if (!pause)
+      return std::unexpected{pause.error()};
+    if (!pause->renamed_to.empty() && (other == name || pause->renamed_to == name))
+      return std::unexpected{metadata::unfinished_command_error(other, *pause)};
+  }
+  return {};
+}
+
 result<void> await_no_members(admin_client& admin, const std::string& name) {
   for (const poll_timer timer{admin};;) {
     auto group = admin.describe_group(name);
@@ -141,23 +155,22 @@ result<void> while_stopped(admin_client& admin, const std::string& name, const s
     return fail(std::move(target));
   if (!target->pause.command.empty() && target->pause.command != command)
     return std::unexpected{metadata::unfinished_command_error(name, target->pause)};
-  const auto must_pause = target->is_placed && !target->is_paused_by_user();
-  if (auto paused =
-          must_pause ? store_pause(admin, target->actor, {.is_by_command = true, .command = command}) : result<void>{};
-      !paused)
+  const metadata::actor_pause wanted{.is_by_command = !target->is_paused_by_user(), .command = command};
+  // Changing an actor that a user has paused needs no permission to pause it.
+  if (auto paused = target->is_placed ? store_pause(admin, target->actor, wanted) : result<void>{};
+      !paused && (wanted.is_by_command || paused.error() == errc::invalid_request))
     return fail(paused.error().code,
                 "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
-  const auto is_own_pause = [&] {
-    return read_pause(admin, {.name = name, .paused = true}).transform([](const auto& pause) {
-      return pause.is_by_command;
-    });
-  };
-  const auto is_recorded = must_pause && is_own_pause().value_or(false);
+  const auto current_pause = [&] { return read_pause(admin, {.name = name, .paused = true}).value_or(wanted); };
+  const auto is_recorded = target->is_placed && current_pause().command == command;
   auto changed = await_no_members(admin, name).and_then(change);
   // A node may start the actor for an earlier resume before it learns of the pause.
   if (!changed && changed.error() == errc::unknown_member)
     changed = fail(errc::group_not_empty, "actor '" + name + "' was still starting, so run the command again");
-  const auto must_resume = must_pause && (!is_recorded || is_own_pause().value_or(true));
+  const auto ending = is_recorded ? current_pause() : wanted;
+  if (is_recorded && !ending.is_by_command && ending.command == command)
+    std::ignore = store_pause(admin, target->actor, {});
+  const auto must_resume = target->is_placed && ending.is_by_command && ending.command == command;
   if (auto resumed = must_resume ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
     return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
                                           + "the actor stays paused until `troupe actor resume " + name

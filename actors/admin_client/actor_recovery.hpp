@@ -19,6 +19,8 @@ struct recovery_target {
 
 std::int64_t wall_ms_of(const admin_client& admin);
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name);
+/// Fails if `name` is the old or the new name in an unfinished rename.
+result<void> check_is_not_renamed(admin_client& admin, const std::string& name);
 /// Waits until the instances of a paused actor have left its group.
 result<void> await_no_members(admin_client& admin, const std::string& name);
 /// Resumes the actor whatever the outcome, unless a user has paused it before or meanwhile. `command` names the

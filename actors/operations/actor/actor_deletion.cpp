@@ -57,7 +57,9 @@ result<void> delete_with_state(admin_client& admin, const actor_deletion& plan) 
 } // namespace
 
 result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state) {
-  auto actor = admin_requests::find_actor(admin, name);
+  auto actor = admin_requests::check_is_not_renamed(admin, name).and_then([&] {
+    return admin_requests::find_actor(admin, name);
+  });
   if (!actor)
     return fail(std::move(actor));
   actor_deletion plan{std::move(*actor), deletes_state, {name}};

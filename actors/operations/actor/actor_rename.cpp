@@ -20,9 +20,9 @@ namespace {
 
 constexpr auto rename_command = "rename";
 
-/// Pause the old actor, copy, define the new one as paused, delete the old offsets, give up the old topics, delete the
-/// old actor, resume. Until the old actor is deleted, no other can have its name, and the controller does not let it
-/// resume. The command can be repeated after any step.
+/// Pause the old actor, copy, record that, define the new one as paused, delete the old offsets, give up the old
+/// topics, delete the old actor, resume. Until the old actor is deleted, no other can have its name, and the controller
+/// does not let it resume. The command can be repeated after any step.
 class actor_rename {
 public:
   actor_rename(admin_client& admin, std::string from, std::string to)
@@ -48,34 +48,35 @@ public:
     const auto earlier = admin_requests::read_pause(admin_, *actor);
     if (!earlier)
       return std::unexpected{earlier.error()};
-    const auto was_paused = actor->paused && !earlier->is_by_command;
+    auto was_paused = actor->paused && !earlier->is_by_command;
     auto configs = to_configs(*actor);
     configs[std::string{metadata::actor_paused_key}] = "true";
+    if (!earlier->command.empty() && (earlier->command != rename_command || !is_same_rename(*earlier)))
+      return std::unexpected{metadata::unfinished_command_error(from_, *earlier)};
     auto checked = fetch_group_commits(admin_, from_, false)
                        .and_then([&](const auto& commits) {
-                         // Another rename has the only offsets.
-                         if (commits.empty() && !earlier->renamed_to.empty() && earlier->renamed_to != to_)
-                           return result<void>{std::unexpected{metadata::unfinished_command_error(from_, *earlier)}};
                          return application_support::check_no_pending_repeats(from_, commits);
                        })
-                       .and_then([&] { return check_new_name(); })
-                       .and_then([&] { return find_copied_roles(*actor); });
-    auto paused =
-        checked.and_then([&] { return check_may_move_replays(is_dry_run); })
-            .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); })
-            .and_then([&] {
-              return admin_requests::store_pause(admin_, *actor, {!was_paused, rename_command, to_}, is_dry_run);
-            });
-    if (!paused || is_dry_run)
-      return paused.transform([&] { return was_paused; });
-    const auto copied = admin_requests::await_no_members(admin_, from_).and_then([&] { return copy(*actor); });
-    if (!copied && !has_copy_) // it still has everything, so it may be resumed
-      std::ignore = admin_requests::store_pause(admin_, *actor, {!was_paused, rename_command});
-    return copied.and_then([&] {
-                   return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
-                 })
+                       .and_then([&] { return check_new_name(earlier->is_copied); })
+                       .and_then([&] { return find_copied_roles(*actor); })
+                       .and_then([&] { return check_may_move_replays(is_dry_run); })
+                       .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); });
+    metadata::actor_pause pause{!was_paused, rename_command, to_, earlier->run};
+    if (!checked && !is_dry_run && earlier->renamed_to == to_ && !earlier->is_copied)
+      give_up(*actor, pause);
+    ++pause.run;
+    if (checked && !earlier->is_copied)
+      checked = admin_requests::store_pause(admin_, *actor, pause, is_dry_run);
+    if (!checked || is_dry_run)
+      return checked.transform([&] { return was_paused; });
+    return (earlier->is_copied ? result<void>{} : copy_once(*actor, pause))
         .and_then([&] {
-          return admin_requests::store_pause(admin_, {to_}, {!was_paused, rename_command});
+          return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
+        })
+        .and_then([&] { return admin_requests::read_pause(admin_, {.name = from_, .paused = true}); })
+        .and_then([&](const metadata::actor_pause& latest) {
+          was_paused |= !latest.command.empty() && !latest.is_by_command; // a user may have paused it meanwhile
+          return admin_requests::store_pause(admin_, {to_}, {!was_paused, was_paused ? "" : rename_command});
         })
         .and_then([&] { return copy_grants(admin_, from_, to_); })
         .and_then([&] { return admin_requests::delete_actor_groups(admin_, from_); })
@@ -90,6 +91,26 @@ public:
   }
 
 private:
+  /// The old actor still has everything, so it may be resumed or get another name.
+  void give_up(const metadata::actor_definition& actor, const metadata::actor_pause& pause) {
+    std::ignore = admin_requests::store_pause(
+        admin_, actor, {pause.is_by_command, pause.is_by_command ? rename_command : "", "", pause.run});
+  }
+
+  result<void> copy_once(const metadata::actor_definition& actor, metadata::actor_pause pause) {
+    auto copied = admin_requests::await_no_members(admin_, from_).and_then([&] { return copy(actor); });
+    if (!copied) {
+      give_up(actor, pause);
+      return copied;
+    }
+    pause.is_copied = true;
+    return admin_requests::store_pause(admin_, actor, pause);
+  }
+
+  bool is_same_rename(const metadata::actor_pause& pause) const {
+    return pause.renamed_to.empty() || pause.renamed_to == to_;
+  }
+
   bool is_copy(const client::offset_map& commits) const {
     return !commits.empty() && std::ranges::all_of(commits, [this](const auto& one) {
       return worker::parse_input_mark(one.second.metadata).renamed == origin_;
@@ -103,7 +124,7 @@ private:
   }
 
   /// Only what an interrupted rename has left may exist under the new name.
-  result<void> check_new_name() {
+  result<void> check_new_name(bool is_copied) {
     auto existing = admin_requests::find_actor(admin_, to_);
     if (!existing && existing.error() != errc::not_found)
       return fail(std::move(existing));
@@ -115,7 +136,7 @@ private:
     auto commits = fetch_group_commits(admin_, to_, true);
     if (!commits)
       return fail(std::move(commits));
-    has_copy_ = is_copy(*commits);
+    has_copy_ = is_copied || is_copy(*commits);
     if (!has_copy_ && existing)
       return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
     if (!has_copy_
@@ -329,7 +350,8 @@ private:
           header.value = bytes::copy_of(with_new_name(header.key, header.value->view()));
       write.records[(*created)->name].push_back(std::move(copy));
     };
-    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add}).transform([](const auto&) {});
+    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add, .shows_former_inputs = true})
+        .transform([](const auto&) {});
   }
 
   std::string with_new_name(std::string_view header, std::string_view value) const {

@@ -52,6 +52,8 @@ struct replay_options {
   std::optional<letter_id> letter{}; ///< only this one
   /// Only letters before these offsets, and none of other partitions.
   std::optional<admin_client::partition_offsets> until{};
+  /// The letters of topics that are no longer inputs count as orphans, so that on_letter sees them.
+  bool shows_former_inputs = false;
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.

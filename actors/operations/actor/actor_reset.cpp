@@ -288,8 +288,10 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
         (*commits)[{topic, partition}] = {next, no_leader_epoch,
                                           words_after_reset(before[{topic, partition}], reset_ms)};
     // An interrupted reset may have deleted the changelog already.
-    const auto had_state = std::ranges::any_of(
-        before, [](const auto& one) { return worker::parse_input_mark(one.second.metadata).changelog.has_value(); });
+    const auto had_state = std::ranges::any_of(before, [](const auto& one) {
+      const auto mark = worker::parse_input_mark(one.second.metadata);
+      return mark.changelog || mark.state_begins > 0;
+    });
     if (plan.changelog || had_state)
       note_start_of_state(*commits);
     if (auto stored = store_reset_commits(admin, plan, *commits); !stored)

@@ -416,13 +416,19 @@ error config_control::alter_actor(const altered_resource& wanted) {
     if (known == nullptr && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     actor->incarnation = incarnation_after(into(), owner.current, *actor);
-    auto pause = pause_after(wanted.name, value_or_empty(owner.current, actor_paused_key),
-                             value_or_empty(*after, actor_paused_key));
+    result<std::string> pause = std::string{value_or_empty(*after, actor_paused_key)};
+    const auto records_pauses = image().level() >= metadata_level::recorded_owners;
+    const auto names_pause = std::ranges::contains(wanted.changes, actor_paused_key, &config_change::key);
+    if (records_pauses && (names_pause || wanted.replace || known == nullptr))
+      pause = pause_after(image(), wanted.name, *pause);
     if (!pause)
       return std::move(pause).error();
+    if (const auto stored = parse_pause(value_or_empty(owner.current, actor_paused_key));
+        !stored.renamed_to.empty() && without_actor_state(to_configs(*actor)) != without_actor_state(owner.current))
+      return unfinished_command_error(wanted.name, stored);
     add(originals_records(image(), *actor));
     after = with_version(owner.current, std::move(*actor), image().level());
-    if (!pause->empty() && image().level() >= metadata_level::recorded_owners)
+    if (records_pauses && !pause->empty())
       (*after)[std::string{actor_paused_key}] = std::move(*pause);
   }
   if (*after == owner.current)

@@ -346,9 +346,9 @@ def store_pause(broker, actor, value):
 @cases.case
 def only_the_rename_ends_the_pause_of_an_unfinished_rename(broker):
     make_letters(broker, "former", COUNTING)
-    store_pause(broker, "former", "by-command:rename:latter")
+    store_pause(broker, "former", "by-command:rename:latter:1")
     broker.run("actor", "pause", "former")
-    for command in (["resume", "former"], ["reset", "former", "--yes"]):
+    for command in (["resume", "former"], ["replay", "former"], ["reset", "former", "--yes"], ["delete", "former", "--yes"]):
         check_contains(broker.refused("actor", *command), "`troupe actor rename former latter`")
     check_contains(broker.run("status", code=None).text, "`troupe actor rename former latter`")
     broker.run("actor", "rename", "former", "latter", deadline_s=90)
@@ -400,6 +400,31 @@ def a_queue_asks_before_it_takes_the_group_of_its_instances(broker):
     file = broker.folder / "m.toml"
     file.write_text('actor = [{name = "m", type = "copy", mode = "queue", inputs = ["news"], outputs = ["jobs"]}]')
     check_contains(broker.run("apply", file, code=1).text, "takes over the existing group m-instances")
+
+
+@cases.case
+def a_new_actor_gets_no_replays_of_a_former_one_with_other_inputs(broker):
+    make_letters(broker, "cards", STATELESS)
+    broker.run("actor", "pause", "cards")
+    broker.run("actor", "replay", "cards", deadline_s=90)
+    broker.run("actor", "delete", "cards", "--yes")
+    file = broker.folder / "cards.toml"
+    file.write_text(file.read_text().replace("cards-in", "public"))
+    check_contains(broker.run("apply", file, "--yes", code=None).err, "'cards-replay' has records of a former actor")
+    check("cards" not in broker.run("actor", "list").out, "no actor was created")
+
+
+@cases.case
+def a_table_takes_a_replayed_job_whose_original_is_gone(broker):
+    broker.create_topic("fees")
+    broker.produce("fees", ["tea:100"], "--key-separator", ":")
+    broker.run("consume", "fees", "--queue", "-g", "review", "-e", "--acknowledge", "reject")
+    expect(lambda: "sent 1" in broker.run("group", "replay", "review").out, True, "the replay")
+    broker.run("topic", "delete-records", "fees", "--before", 1, "--yes")
+    script = "function handle(record) troupe.send('@-out', record.key, troupe.lookup('fees', 'tea')) end"
+    deploy(broker, "charging", script, 'tables = ["fees"]', is_broken=False)
+    broker.produce("charging-in", ["{}"])
+    expect(lambda: committed(broker, "charging-out"), ["100"], "the fee")
 
 
 if __name__ == "__main__":

@@ -68,7 +68,7 @@ CAF_TEST(every option of a topic is described) {
     CAF_CHECK(config.value && config.documentation && !config.documentation->empty());
     CAF_CHECK(config.read_only
                   == (config.name == "actor.owner" || config.name == "retention.from"
-                      || config.name.starts_with("failed.jobs."))
+                      || config.name == "failed.jobs.group" || config.name == "copied.from")
               && !config.is_sensitive);
     CAF_CHECK_GREATER(config.config_type, 0);
     CAF_CHECK(!config.synonyms.empty() && config.synonyms[0].value == config.value);

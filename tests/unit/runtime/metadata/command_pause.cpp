@@ -1,34 +1,80 @@
 #define CAF_SUITE command_pause
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/metadata/command_pause.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
+#include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;
+using namespace troupe::metadata;
 
 namespace {
 
-std::string stored_after(std::string_view stored, std::string_view wanted) {
-  return metadata::pause_after("a", stored, wanted).value_or("refused");
-}
+struct paused_actors : controller_fixture {
+  paused_actors() {
+    commit({cluster_record{"here"}});
+    add_broker(1);
+    commit({feature_level_record{std::string{metadata_version_feature},
+                                 static_cast<std::int16_t>(metadata_level::recorded_owners)}});
+    for (const auto* name : {"a", "b"})
+      CAF_REQUIRE(set(name, "type", "copy"));
+  }
+
+  bool set(const std::string& actor, const std::string& key, const std::string& value) {
+    const altered_resource change{resource_kind::actor, actor, {{key, config_operation::set, value}}};
+    return run<alter_configs_reply>(alter_configs{{change}}).resources.front().what == errc::none;
+  }
+  /// What is stored afterwards.
+  std::string pause(const std::string& actor, const std::string& value) {
+    if (!set(actor, "paused", value))
+      return "refused";
+    return std::string{value_or_empty(*image().actors().find(actor), actor_paused_key)};
+  }
+};
 
 } // namespace
 
+CAF_TEST_FIXTURE_SCOPE(pauses, paused_actors)
+
 CAF_TEST(only a command of the same name takes over the pause of a command) {
-  CAF_CHECK_EQUAL(stored_after("", "by-command:reset:"), "by-command:reset:");
-  CAF_CHECK_EQUAL(stored_after("by-command:reset:", "by-command:reset:"), "by-command:reset:");
-  CAF_CHECK_EQUAL(stored_after("by-command:reset:", "by-command:rescale:"), "refused");
+  for (const auto* held : {"by-command:reset", "true:reset"}) {
+    CAF_CHECK_EQUAL(pause("a", held), held);
+    CAF_CHECK_EQUAL(pause("a", "by-command:rescale"), "refused");
+    CAF_CHECK_EQUAL(pause("a", held), held);
+    CAF_CHECK_EQUAL(pause("a", "false"), "");
+  }
 }
 
-CAF_TEST(a user may end the pause of a command or make it their own) {
-  CAF_CHECK_EQUAL(stored_after("by-command:reset:", "false"), "");
-  CAF_CHECK_EQUAL(stored_after("by-command:reset:", "true"), "true");
+CAF_TEST(the pause of a user outlasts a running command) {
+  pause("a", "by-command:reset");
+  CAF_CHECK_EQUAL(pause("a", "true"), "true:reset");
+  CAF_CHECK_EQUAL(pause("a", "true:"), "true");
 }
 
-CAF_TEST(only a rename that gives up lets its actor run again) {
-  for (const auto* wanted : {"false", "", "by-command:skip:"})
-    CAF_CHECK_EQUAL(stored_after("by-command:rename:b", wanted), "refused");
-  CAF_CHECK_EQUAL(stored_after("by-command:rename:b", "true"), "true:rename:b");
-  CAF_CHECK_EQUAL(stored_after("true:rename:b", "false"), "refused");
-  CAF_CHECK_EQUAL(stored_after("true:rename:b", "true:rename:"), "true");
-  CAF_CHECK_EQUAL(stored_after("by-command:rename:b", "by-command:rename:"), "by-command:rename:");
+CAF_TEST(a rename holds both of its names until it gives up) {
+  pause("b", "true");
+  pause("a", "by-command:rename:b:1");
+  for (const auto* wanted : {"false", "by-command:skip", "by-command:rename:c:2"})
+    CAF_CHECK_EQUAL(pause("a", wanted), "refused");
+  CAF_CHECK(!set("a", "outputs", "other"));
+  CAF_CHECK_EQUAL(pause("b", "false"), "refused");
+  CAF_CHECK(set("c", "type", "copy"));
+  CAF_CHECK_EQUAL(pause("c", "by-command:rename:b:1"), "refused");
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename::1"), "by-command:rename");
+  CAF_CHECK_EQUAL(pause("a", "false"), "");
+  CAF_CHECK_EQUAL(pause("b", "false"), "");
 }
+
+CAF_TEST(only the latest run of a rename completes its copy and none begins after that) {
+  pause("a", "by-command:rename:c:1");
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename:c:1"), "refused");
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename:c:2"), "by-command:rename:c:2");
+  for (const auto* of_first_run : {"by-command:rename:c:1:copied", "by-command:rename::1"})
+    CAF_CHECK_EQUAL(pause("a", of_first_run), "refused");
+  pause("a", "true");
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename:c:2:copied"), "true:rename:c:2:copied");
+  for (const auto* wanted : {"by-command:rename:c:3", "by-command:rename::2"})
+    CAF_CHECK_EQUAL(pause("a", wanted), "refused");
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
