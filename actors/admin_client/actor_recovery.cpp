@@ -2,6 +2,8 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/admin_client/routing.hpp"
+#include "runtime/wire/delete_topics.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/blocking.hpp>
@@ -161,21 +163,49 @@ result<void> while_stopped(admin_client& admin, const std::string& name, const s
       !paused && (wanted.is_by_command || paused.error() == errc::invalid_request))
     return fail(paused.error().code,
                 "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
-  const auto current_pause = [&] { return read_pause(admin, {.name = name, .paused = true}).value_or(wanted); };
-  const auto is_recorded = target->is_placed && current_pause().command == command;
+  const auto is_recorded =
+      target->is_placed && read_pause(admin, {.name = name, .paused = true}).value_or(wanted).command == command;
   auto changed = await_no_members(admin, name).and_then(change);
   // A node may start the actor for an earlier resume before it learns of the pause.
   if (!changed && changed.error() == errc::unknown_member)
     changed = fail(errc::group_not_empty, "actor '" + name + "' was still starting, so run the command again");
-  const auto ending = is_recorded ? current_pause() : wanted;
-  if (is_recorded && !ending.is_by_command && ending.command == command)
-    std::ignore = store_pause(admin, target->actor, {});
-  const auto must_resume = target->is_placed && ending.is_by_command && ending.command == command;
-  if (auto resumed = must_resume ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
+  const auto must_resume = target->is_placed && wanted.is_by_command;
+  if (auto resumed = is_recorded   ? end_command_pause(admin, name, command).transform([](bool) {})
+                     : must_resume ? control_actor(admin, name, actor_control::resume)
+                                   : result<void>{};
+      !resumed && must_resume)
     return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
                                           + "the actor stays paused until `troupe actor resume " + name
                                           + "`: " + resumed.error().detail);
   return changed;
+}
+
+result<bool> end_command_pause(admin_client& admin, const std::string& name, const std::string& command) {
+  return read_pause(admin, {.name = name, .paused = true}).and_then([&](const metadata::actor_pause& pause) {
+    if (pause.command != command) // somebody has resumed it
+      return result<bool>{false};
+    return (pause.is_by_command ? control_actor(admin, name, actor_control::resume) : store_pause(admin, {name}, {}))
+        .transform([&] { return !pause.is_by_command; });
+  });
+}
+
+result<void> delete_known_topic(admin_client& admin, const std::string& name, const topic_id& id) {
+  if (id.is_zero()) // an old Apache Kafka has no ids
+    return admin.delete_topic(name);
+  const wire::delete_topics_request request{{{std::nullopt, id}}, {}, admin.options().wire_timeout_ms()};
+  auto deleted = admin_routing{admin}
+                     .change<wire::delete_topics_response>(
+                         request,
+                         [&](auto& response, admin_client::outcomes& all) {
+                           for (const auto& topic : response.responses)
+                             all.push_back(make_outcome(name, topic.error_code, topic.error_message));
+                         })
+                     .and_then([](const admin_client::outcomes& all) { return all.at(0).to_result(); });
+  if (deleted || deleted.error() != errc::unknown_topic_id)
+    return deleted;
+  // The response to an earlier attempt may have been lost.
+  const auto now = admin.describe_topic(name);
+  return now && now->id != id ? fail(errc::busy, "another command has replaced it meanwhile") : result<void>{};
 }
 
 result<admin_client::new_topic> settings_of_topic(admin_client& admin, const admin_client::topic_info& topic) {

@@ -27,6 +27,11 @@ result<void> await_no_members(admin_client& admin, const std::string& name);
 /// change, as in "a rescale"; an actor that another command has paused is refused.
 result<void> while_stopped(admin_client& admin, const std::string& name, const std::string& command,
                            const std::function<result<void>()>& change);
+/// Ends the pause that `command` has recorded: resumes the actor, unless a user has paused it. Returns whether it stays
+/// paused.
+result<bool> end_command_pause(admin_client& admin, const std::string& name, const std::string& command);
+/// Deletes the topic by its id, so that a slow command spares one that has replaced it. Error: busy in that case.
+result<void> delete_known_topic(admin_client& admin, const std::string& name, const topic_id& id);
 /// What it takes to create the topic again.
 result<admin_client::new_topic> settings_of_topic(admin_client& admin, const admin_client::topic_info& topic);
 

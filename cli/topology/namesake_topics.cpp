@@ -37,6 +37,35 @@ result<bool> reads_all_sources(admin_client& admin, const metadata::actor_defini
   });
 }
 
+/// Whether the former actor has forwarded records that wait, and has read a topic that is no input of the new one.
+result<bool> has_foreign_forwards(admin_client& admin, const metadata::actor_definition& actor) {
+  const auto forwards = metadata::repartition_topic(actor.name);
+  auto commits = admin.committed_offsets(actor.name);
+  if (!commits)
+    return fail(std::move(commits));
+  const auto is_foreign = [&](const auto& one) {
+    return !metadata::names_topic(actor, one.first) && std::ranges::none_of(metadata::topic_roles, [&](auto role) {
+      return one.first == metadata::owned_topic(actor.name, role);
+    });
+  };
+  if (std::ranges::none_of(*commits, is_foreign))
+    return false;
+  return admin.list_offsets(forwards, admin_client::latest).transform([&](const auto& ends) {
+    return std::ranges::any_of(ends, [&](const auto& end) { return end.second > (*commits)[forwards][end.first]; });
+  });
+}
+
+result<bool> would_get_foreign_records(admin_client& admin, const metadata::actor_definition& actor,
+                                       metadata::topic_role role, bool has_offsets) {
+  return inherits_records(admin, actor, role).and_then([&](bool inherits) -> result<bool> {
+    if (!inherits || !has_offsets)
+      return inherits;
+    if (role == metadata::topic_role::repartition)
+      return has_foreign_forwards(admin, actor);
+    return reads_all_sources(admin, actor, metadata::owned_topic(actor.name, role)).transform(std::logical_not<>{});
+  });
+}
+
 } // namespace
 
 result<void> mark_inherited_state(admin_client& admin, const topology::desired_state& desired,
@@ -80,25 +109,22 @@ void refuse_taken_letter_topics(admin_client& admin, const topology::desired_sta
   }
 }
 
-result<void> refuse_foreign_replays(admin_client& admin, const topology::desired_state& desired,
+result<void> refuse_foreign_records(admin_client& admin, const topology::desired_state& desired,
                                     const topology::cluster_state& actual, topology::plan& planned) {
-  for (const auto& [what, how] : planned.changes) {
-    const auto replays = metadata::owned_topic(what.name, metadata::topic_role::replay);
-    if (!creates_actor(what) || !actual.topics.contains(replays))
-      continue;
-    const auto& actor = desired.actors.at(what.name);
-    auto is_foreign = inherits_records(admin, actor, metadata::topic_role::replay).and_then([&](bool inherits) {
-      if (!inherits || !actual.groups.contains(actor.name))
-        return result<bool>{inherits};
-      return reads_all_sources(admin, actor, replays).transform(std::logical_not<>{});
-    });
-    if (!is_foreign)
-      return fail(std::move(is_foreign));
-    if (*is_foreign)
-      planned.problems.push_back({"actor", actor.name, "name",
-                                  "topic '" + replays + "' has records of a former actor '" + actor.name + "'",
-                                  "delete that topic, or choose another name"});
-  }
+  for (const auto& [what, how] : planned.changes)
+    for (const auto role : {metadata::topic_role::replay, metadata::topic_role::repartition}) {
+      const auto topic = metadata::owned_topic(what.name, role);
+      if (!creates_actor(what) || !actual.topics.contains(topic))
+        continue;
+      const auto is_foreign =
+          would_get_foreign_records(admin, desired.actors.at(what.name), role, actual.groups.contains(what.name));
+      if (!is_foreign)
+        return std::unexpected{is_foreign.error()};
+      if (*is_foreign)
+        planned.problems.push_back({"actor", what.name, "name",
+                                    "topic '" + topic + "' has records of a former actor '" + what.name + "'",
+                                    "delete that topic, or choose another name"});
+    }
   return {};
 }
 

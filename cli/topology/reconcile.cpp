@@ -1,6 +1,7 @@
 #include "cli/topology/reconcile.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/operations/actor/actor_deletion.hpp"
@@ -88,6 +89,8 @@ struct operation_runner {
     return admin_requests::alter_actor(admin, name, how.configs);
   }
   result<void> operator()(topology::delete_actor) const {
+    if (auto is_free = admin_requests::check_is_not_renamed(admin, name); !is_free)
+      return is_free;
     if (const auto retired = operations::retire_actor(admin, name); !retired)
       return fail(retired.error().code, retired.error().detail + operations::forced_deletion_hint(name));
     return operations::delete_actor_and_offsets(admin, name);
@@ -281,6 +284,11 @@ void refuse_stalling_changes(const acl_review& review, topology::plan& planned) 
   }
 }
 
+std::string pause_advice(admin_client& admin, const std::string& actor) {
+  const auto is_free = admin_requests::check_is_not_renamed(admin, actor);
+  return is_free ? "it stays so until `troupe actor resume " + actor + '`' : is_free.error().detail;
+}
+
 /// Adds what only the cluster's ACLs and topics can tell. `made` has the steps that change ACLs.
 result<void> review_actor_changes(const planning& plan, topology::plan_scope scope,
                                   const topology::cluster_state& actual, topology::plan& planned,
@@ -292,7 +300,7 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
     return fail(std::move(review));
   refuse_stalling_changes(*review, planned);
   refuse_taken_letter_topics(plan.admin, plan.desired, actual, planned);
-  if (auto checked = refuse_foreign_replays(plan.admin, plan.desired, actual, planned); !checked)
+  if (auto checked = refuse_foreign_records(plan.admin, plan.desired, actual, planned); !checked)
     return checked;
   if (scope != topology::plan_scope::everything)
     return {};
@@ -308,8 +316,7 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   };
   for (const auto& [name, actor] : actual.actors)
     if (actor.paused && plan.desired.actors.contains(name) && !is_resumed(actor))
-      made.warnings.push_back(
-          {{}, "actor '" + name + "' is paused", "it stays so until `troupe actor resume " + name + '`', true});
+      made.warnings.push_back({{}, "actor '" + name + "' is paused", pause_advice(plan.admin, name), true});
   return mark_inherited_state(plan.admin, plan.desired, actual, planned);
 }
 

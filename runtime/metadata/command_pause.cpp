@@ -13,40 +13,66 @@ namespace {
 
 constexpr std::string_view command_pause_value = "by-command";
 
-/// Fails if an actor other than `self` is being renamed to `name`.
-result<void> check_is_no_new_name(const metadata_image& image, const std::string& name, const std::string& self) {
+struct held_actor {
+  std::string name;
+  actor_pause pause;
+};
+
+/// The actor that is being renamed to `name`.
+std::optional<held_actor> find_source(const metadata_image& image, const std::string& name) {
   for (const auto& [other, configs] : image.actors())
-    if (const auto value = value_or_empty(configs, actor_paused_key); value.contains(':') && other != self)
-      if (const auto pause = parse_pause(value); pause.renamed_to == name)
-        return std::unexpected{unfinished_command_error(other, pause)};
-  return {};
+    if (const auto value = value_or_empty(configs, actor_paused_key); value.contains(':'))
+      if (auto pause = parse_pause(value); pause.renamed_to == name)
+        return held_actor{other, std::move(pause)};
+  return std::nullopt;
+}
+
+std::unexpected<error> superseded_run_error() {
+  return fail(errc::invalid_request, "another run of this rename has taken over");
+}
+
+/// A restore brings an actor's pause along as it is.
+result<void> check_first_pause(const metadata_image& image, const std::string& actor, const actor_pause& wanted) {
+  if (wanted.run == 0 || !wanted.renamed_to.empty())
+    return {};
+  const auto source = find_source(image, actor);
+  return source && source->pause.run == wanted.run ? result<void>{} : superseded_run_error();
 }
 
 /// Whether a command may replace the pause `before`.
-bool may_follow(const actor_pause& before, const actor_pause& after) {
-  if (!before.command.empty() && !after.command.empty() && after.command != before.command)
-    return false;
-  if (after.renamed_to.empty())
-    return before.renamed_to.empty() || (after.run == before.run && !before.is_copied);
-  if (after.is_copied)
-    return after.renamed_to == before.renamed_to && after.run == before.run;
-  return (before.renamed_to.empty() || after.renamed_to == before.renamed_to) && after.run == before.run + 1
-         && !before.is_copied;
+result<void> check_next_pause(const metadata_image& image, const std::string& actor, const actor_pause& before,
+                              const actor_pause& after) {
+  if (const auto source = find_source(image, actor))
+    return std::unexpected{unfinished_command_error(source->name, source->pause)};
+  const auto is_other_command = !before.command.empty() && !after.command.empty() && after.command != before.command;
+  const auto& new_name = before.renamed_to.empty() ? after.renamed_to : before.renamed_to;
+  const auto gives_up = after.renamed_to.empty();
+  if (is_other_command || (!before.renamed_to.empty() && (gives_up ? after.run == 0 : after.renamed_to != new_name)))
+    return std::unexpected{unfinished_command_error(actor, before)};
+  if (after.run != before.run + (gives_up ? 0 : 1))
+    return superseded_run_error();
+  if (new_name.empty())
+    return {};
+  if (image.actors().find(new_name) != nullptr)
+    return fail(errc::invalid_request, "actor '" + printable(new_name) + "' already exists");
+  if (const auto rival = find_source(image, new_name); rival && rival->name != actor)
+    return std::unexpected{unfinished_command_error(rival->name, rival->pause)};
+  return {};
 }
 
 } // namespace
 
 actor_pause parse_pause(std::string_view value) {
   auto parts = strings::split(value, ':');
-  parts.resize(5);
+  parts.resize(4);
   return {parts[0] == command_pause_value, std::string{parts[1]}, std::string{parts[2]},
-          strings::to_number<std::int32_t>(parts[3]).value_or(0), parts[4] == "copied"};
+          strings::to_number<std::int32_t>(parts[3]).value_or(0)};
 }
 
 std::string to_config_value(const actor_pause& pause) {
   auto value = std::format("{}:{}", pause.is_by_command ? command_pause_value : "true", pause.command);
   if (pause.run > 0)
-    value += std::format(":{}:{}{}", pause.renamed_to, pause.run, pause.is_copied ? ":copied" : "");
+    value += std::format(":{}:{}", pause.renamed_to, pause.run);
   return value;
 }
 
@@ -61,32 +87,32 @@ error unfinished_command_error(const std::string& actor, const actor_pause& paus
                                              actor, printable(pause.renamed_to))};
 }
 
+result<void> check_is_not_renamed(const metadata_image& image, const std::string& actor) {
+  if (const auto source = find_source(image, actor))
+    return std::unexpected{unfinished_command_error(source->name, source->pause)};
+  const auto* known = image.actors().find(actor);
+  const auto pause = parse_pause(known == nullptr ? "" : value_or_empty(*known, actor_paused_key));
+  return pause.renamed_to.empty() ? result<void>{} : std::unexpected{unfinished_command_error(actor, pause)};
+}
+
 result<std::string> pause_after(const metadata_image& image, const std::string& actor, std::string_view wanted) {
   wanted = strings::trim(wanted);
+  if (wanted.empty() || wanted.starts_with("false"))
+    return check_is_not_renamed(image, actor).transform([] { return std::string{}; });
   const auto* known = image.actors().find(actor);
   const auto stored = known == nullptr ? "" : value_or_empty(*known, actor_paused_key);
   const auto before = parse_pause(stored);
-  const auto is_renamed = !before.renamed_to.empty();
-  if (wanted.empty() || wanted.starts_with("false")) {
-    if (is_renamed)
-      return std::unexpected{unfinished_command_error(actor, before)};
-    const auto starts = known == nullptr || !stored.empty();
-    return (starts ? check_is_no_new_name(image, actor, actor) : result<void>{}).transform([] {
-      return std::string{};
-    });
+  auto after = before;
+  after.is_by_command = false;
+  if (wanted.contains(':')) {
+    after = parse_pause(wanted);
+    auto allowed =
+        known == nullptr ? check_first_pause(image, actor, after) : check_next_pause(image, actor, before, after);
+    if (!allowed)
+      return fail(std::move(allowed));
+    after.is_by_command &= stored.empty() || before.is_by_command;
+    after.run = after.renamed_to.empty() ? 0 : after.run;
   }
-  auto after = wanted.contains(':') ? parse_pause(wanted) : before;
-  if (!wanted.contains(':')) {
-    after.is_by_command = false;
-  } else if (!may_follow(before, after)) {
-    return std::unexpected{unfinished_command_error(actor, before.command.empty() ? after : before)};
-  } else if (after.renamed_to.empty()) {
-    after.run = 0;
-  } else if (auto is_free = check_is_no_new_name(image, after.renamed_to, actor); !is_free) {
-    return fail(std::move(is_free));
-  }
-  if (after.is_copied) // a user may have paused it during the copy
-    after.is_by_command &= before.is_by_command;
   return after.command.empty() ? "true" : to_config_value(after);
 }
 

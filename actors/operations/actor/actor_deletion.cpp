@@ -91,6 +91,8 @@ result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& p
 }
 
 result<std::string> run_actor_deletion(admin_client& admin, const actor_deletion& plan) {
+  if (auto is_free = admin_requests::check_is_not_renamed(admin, plan.actor.name); !is_free)
+    return fail(std::move(is_free));
   // A denial halfway would leave offsets without their state.
   if (auto allowed = plan.deletes_state ? check_may_delete_actor(admin, plan) : result<void>{}; !allowed)
     return fail(std::move(allowed));

@@ -20,91 +20,126 @@ namespace {
 
 constexpr auto rename_command = "rename";
 
-/// Pause the old actor, copy, record that, define the new one as paused, delete the old offsets, give up the old
-/// topics, delete the old actor, resume. Until the old actor is deleted, no other can have its name, and the controller
-/// does not let it resume. The command can be repeated after any step.
+/// Pause the old actor, copy, define the new one as paused, delete the old offsets, give up the old topics, delete the
+/// old actor, resume. The command can be repeated after any step. runtime/metadata/command_pause.hpp says how the
+/// controller keeps other commands and earlier runs out.
 class actor_rename {
 public:
   actor_rename(admin_client& admin, std::string from, std::string to)
       : admin_(admin), from_(std::move(from)), to_(std::move(to)) {}
 
   result<bool> run(bool is_dry_run) {
-    auto actor = admin_requests::find_actor(admin_, from_);
-    if (!actor && actor.error() == errc::not_found && lacks_only_resume())
-      return admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume, is_dry_run)
-          .transform([] { return false; });
-    if (!actor)
-      return fail(std::move(actor));
-    if (actor->is_queue())
-      return fail(errc::invalid_argument, "a queue cannot be renamed");
-    if (auto valid = metadata::parse_actor(to_, to_configs(*actor)); !valid || to_ == from_)
-      return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
-    if (auto unmasked = admin_requests::unmask_options(admin_, *actor); !unmasked)
-      return fail(std::move(unmasked));
-    auto incarnation = admin_requests::find_incarnation(admin_, from_);
-    if (!incarnation)
-      return fail(std::move(incarnation));
-    actor->incarnation = *incarnation;
-    const auto earlier = admin_requests::read_pause(admin_, *actor);
-    if (!earlier)
-      return std::unexpected{earlier.error()};
-    auto was_paused = actor->paused && !earlier->is_by_command;
-    auto configs = to_configs(*actor);
-    configs[std::string{metadata::actor_paused_key}] = "true";
-    if (!earlier->command.empty() && (earlier->command != rename_command || !is_same_rename(*earlier)))
-      return std::unexpected{metadata::unfinished_command_error(from_, *earlier)};
-    auto checked = fetch_group_commits(admin_, from_, false)
-                       .and_then([&](const auto& commits) {
-                         return application_support::check_no_pending_repeats(from_, commits);
-                       })
-                       .and_then([&] { return check_new_name(earlier->is_copied); })
-                       .and_then([&] { return find_copied_roles(*actor); })
-                       .and_then([&] { return check_may_move_replays(is_dry_run); })
-                       .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); });
-    metadata::actor_pause pause{!was_paused, rename_command, to_, earlier->run};
-    if (!checked && !is_dry_run && earlier->renamed_to == to_ && !earlier->is_copied)
-      give_up(*actor, pause);
-    ++pause.run;
-    if (checked && !earlier->is_copied)
-      checked = admin_requests::store_pause(admin_, *actor, pause, is_dry_run);
+    auto old = admin_requests::find_recovery_target(admin_, from_);
+    if ((old ? !old->is_placed : old.error() == errc::not_found) && lacks_only_resume())
+      return is_dry_run ? false : admin_requests::end_command_pause(admin_, to_, rename_command);
+    if (!old)
+      return fail(std::move(old));
+    if (!old->is_placed)
+      return fail(errc::not_found, "there is no actor '" + from_ + "', only a consumer group of that name");
+    const auto& earlier = old->pause;
+    if (!earlier.command.empty() && (earlier.command != rename_command || !is_same_rename(earlier)))
+      return std::unexpected{metadata::unfinished_command_error(from_, earlier)};
+    pause_ = {!old->is_paused_by_user(), rename_command, to_, earlier.run};
+    auto checked = check(old->actor, is_dry_run);
+    const auto is_copied = has_definition_ && earlier.renamed_to == to_;
+    if (!checked && !is_dry_run && !earlier.renamed_to.empty())
+      give_up(old->actor);
+    ++pause_.run;
+    if (checked && !is_copied)
+      checked = admin_requests::store_pause(admin_, old->actor, pause_, is_dry_run);
     if (!checked || is_dry_run)
-      return checked.transform([&] { return was_paused; });
-    return (earlier->is_copied ? result<void>{} : copy_once(*actor, pause))
-        .and_then([&] {
-          return admin_requests::alter_actor(admin_, to_, {configs.begin(), configs.end()});
-        })
-        .and_then([&] { return admin_requests::read_pause(admin_, {.name = from_, .paused = true}); })
-        .and_then([&](const metadata::actor_pause& latest) {
-          was_paused |= !latest.command.empty() && !latest.is_by_command; // a user may have paused it meanwhile
-          return admin_requests::store_pause(admin_, {to_}, {!was_paused, was_paused ? "" : rename_command});
-        })
-        .and_then([&] { return copy_grants(admin_, from_, to_); })
+      return checked.transform([&] { return !pause_.is_by_command; });
+    if (auto defined = is_copied ? result<void>{} : copy_and_define(old->actor); !defined) {
+      give_up(old->actor);
+      return fail(std::move(defined));
+    }
+    return copy_grants(admin_, from_, to_)
         .and_then([&] { return admin_requests::delete_actor_groups(admin_, from_); })
         .and_then([&] { return retire_old_topics(false); })
         .and_then([&] { return delete_copied_replays(); })
+        .and_then([&] { return pass_on_pause_of_user(); })
         .and_then([&] { return admin_requests::delete_actor_definition(admin_, from_); })
-        .and_then([&] {
-          return was_paused ? result<void>{}
-                            : admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume);
-        })
-        .transform([&] { return was_paused; });
+        .and_then([&] { return resume(); });
   }
 
 private:
-  /// The old actor still has everything, so it may be resumed or get another name.
-  void give_up(const metadata::actor_definition& actor, const metadata::actor_pause& pause) {
-    std::ignore = admin_requests::store_pause(
-        admin_, actor, {pause.is_by_command, pause.is_by_command ? rename_command : "", "", pause.run});
+  result<void> check(const metadata::actor_definition& actor, bool is_dry_run) {
+    if (actor.is_queue())
+      return fail(errc::invalid_argument, "a queue cannot be renamed");
+    if (auto valid = metadata::parse_actor(to_, to_configs(actor)); !valid || to_ == from_)
+      return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
+    return application_support::has_metadata_level(admin_, metadata::metadata_level::recorded_owners)
+        .and_then([&](bool has_level) {
+          is_recorded_ = has_level;
+          return read_new_definition(actor);
+        })
+        .and_then([&] { return fetch_group_commits(admin_, from_, false); })
+        .and_then([&](const auto& commits) { return application_support::check_no_pending_repeats(from_, commits); })
+        .and_then([&] { return check_new_name(); })
+        .and_then([&] { return find_copied_roles(actor); })
+        .and_then([&] { return check_may_move_replays(is_dry_run); })
+        .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); });
   }
 
-  result<void> copy_once(const metadata::actor_definition& actor, metadata::actor_pause pause) {
-    auto copied = admin_requests::await_no_members(admin_, from_).and_then([&] { return copy(actor); });
-    if (!copied) {
-      give_up(actor, pause);
-      return copied;
-    }
-    pause.is_copied = true;
-    return admin_requests::store_pause(admin_, actor, pause);
+  result<void> read_new_definition(metadata::actor_definition actor) {
+    return admin_requests::unmask_options(admin_, actor)
+        .and_then([&] { return admin_requests::find_incarnation(admin_, from_); })
+        .transform([&](std::int64_t incarnation) {
+          actor.incarnation = incarnation;
+          configs_ = to_configs(actor);
+        });
+  }
+
+  /// This run's number, without the new name.
+  metadata::actor_pause closing_pause() const { return {pause_.is_by_command, rename_command, "", pause_.run}; }
+
+  /// The old actor still has everything, so it may be resumed. The controller refuses this once the new one is defined.
+  void give_up(const metadata::actor_definition& actor) {
+    if (admin_requests::store_pause(admin_, actor, closing_pause()) && !pause_.is_by_command)
+      std::ignore = admin_requests::end_command_pause(admin_, from_, rename_command);
+  }
+
+  /// What this run has read so far is older than whatever a later run writes.
+  result<void> check_is_latest_run() {
+    if (!is_recorded_)
+      return {};
+    return admin_requests::read_pause(admin_, {.name = from_, .paused = true}).and_then([&](const auto& latest) {
+      return latest.run == pause_.run ? result<void>{} : fail(errc::busy, "another run of this rename has taken over");
+    });
+  }
+
+  /// `seen` is from before the pause, which has frozen the definition.
+  result<void> copy_and_define(const metadata::actor_definition& seen) {
+    auto actor = admin_requests::find_actor(admin_, from_);
+    if (!actor)
+      return fail(std::move(actor));
+    actor->paused = seen.paused;
+    actor->retiring = seen.retiring;
+    if (*actor != seen)
+      return fail(errc::busy, "it has changed meanwhile, so run the command again");
+    configs_[std::string{metadata::actor_paused_key}] = is_recorded_ ? to_config_value(closing_pause()) : "true";
+    return admin_requests::await_no_members(admin_, from_).and_then([&] { return copy(seen); }).and_then([&] {
+      return admin_requests::alter_actor(admin_, to_, {configs_.begin(), configs_.end()});
+    });
+  }
+
+  result<void> pass_on_pause_of_user() {
+    return admin_requests::read_pause(admin_, {.name = from_, .paused = true}).and_then([&](const auto& latest) {
+      return latest.command.empty() || latest.is_by_command
+                 ? result<void>{}
+                 : admin_requests::control_actor(admin_, to_, admin_requests::actor_control::pause);
+    });
+  }
+
+  /// Returns whether the new actor stays paused.
+  result<bool> resume() {
+    if (is_recorded_)
+      return admin_requests::end_command_pause(admin_, to_, rename_command);
+    if (!pause_.is_by_command)
+      return true;
+    return admin_requests::control_actor(admin_, to_, admin_requests::actor_control::resume).transform([] {
+      return false;
+    });
   }
 
   bool is_same_rename(const metadata::actor_pause& pause) const {
@@ -124,7 +159,7 @@ private:
   }
 
   /// Only what an interrupted rename has left may exist under the new name.
-  result<void> check_new_name(bool is_copied) {
+  result<void> check_new_name() {
     auto existing = admin_requests::find_actor(admin_, to_);
     if (!existing && existing.error() != errc::not_found)
       return fail(std::move(existing));
@@ -136,7 +171,8 @@ private:
     auto commits = fetch_group_commits(admin_, to_, true);
     if (!commits)
       return fail(std::move(commits));
-    has_copy_ = is_copied || is_copy(*commits);
+    has_definition_ = existing.has_value();
+    has_copy_ = is_recorded_ && existing ? pause_.run > 0 : is_copy(*commits);
     if (!has_copy_ && existing)
       return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
     if (!has_copy_
@@ -176,6 +212,8 @@ private:
       if (!has_copy_ && !*is_free)
         return fail(errc::invalid_argument,
                     "the topic '" + replaced->topic->name + "' already has data: delete it, or choose another name");
+      if (auto unshared = replaced->topic ? check_no_other_writer(admin_, to_, role) : result<void>{}; !unshared)
+        return unshared;
       copied_roles_.insert(role);
     }
     return {};
@@ -255,7 +293,13 @@ private:
       all.insert(letters.begin(), letters.end());
       return all;
     };
-    return application_support::write_atomically(admin_, std::move(write));
+    auto replaced = fetch_group_commits(admin_, to_, false);
+    if (!replaced)
+      return fail(std::move(replaced));
+    for (const auto& [input, position] : commits)
+      write.expected_offsets[input] = (*replaced)[input];
+    return check_is_latest_run().and_then(
+        [&] { return application_support::write_atomically(admin_, std::move(write)); });
   }
 
   /// Those of an earlier actor of the new name, which the renamed one would otherwise handle.
@@ -263,7 +307,10 @@ private:
     if (copied_roles_.contains(metadata::topic_role::replay))
       return {};
     return standing_of(admin_, {to_}, metadata::topic_role::replay).and_then([this](const topic_standing& former) {
-      return former.is_actors() ? admin_.delete_topic(former.topic->name) : result<void>{};
+      if (!former.is_actors())
+        return result<void>{};
+      return check_is_latest_run().and_then(
+          [&] { return admin_requests::delete_known_topic(admin_, former.topic->name, former.topic->id); });
     });
   }
 
@@ -316,7 +363,10 @@ private:
       return admin_.await_topic(name).transform(
           [&](const auto& topic) { return !*earlier || topic.id != (*earlier)->id; });
     };
-    return (*earlier ? admin_.delete_topic(name) : result<void>{})
+    return check_is_latest_run()
+        .and_then([&] {
+          return *earlier ? admin_requests::delete_known_topic(admin_, name, (*earlier)->id) : result<void>{};
+        })
         .and_then([&] { return create_owned_topic(admin_, to_, role, *settings); })
         .or_else([](const error& why) -> result<void> { // the response to an earlier attempt may have been lost
           if (why == errc::topic_already_exists)
@@ -408,6 +458,10 @@ private:
   std::string to_;
   std::int64_t origin_ = worker::name_hash(from_);
   std::set<metadata::topic_role> copied_roles_;
+  metadata::actor_configs configs_; ///< of the new actor
+  metadata::actor_pause pause_;     ///< that this run gives the old one
+  bool is_recorded_ = false;        ///< whether the cluster stores that pause
+  bool has_definition_ = false;     ///< under the new name
   bool has_copy_ = false;
 };
 

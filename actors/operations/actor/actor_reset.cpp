@@ -86,6 +86,7 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
   return admin_requests::settings_of_topic(admin, *standing->topic).transform([&](admin_client::new_topic copy) {
     copy.partitions = instances.value_or(copy.partitions);
     plan.changelog = std::move(copy);
+    plan.changelog_id = standing->topic->id;
   });
 }
 
@@ -268,7 +269,10 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
     if (auto allowed = commits.and_then([&](const auto& all) { return store_group_commits(admin, plan.name, all); });
         !allowed)
       return allowed;
-    if (auto deleted = plan.changelog ? admin.delete_topic(plan.changelog->name) : result<void>{}; !deleted)
+    if (auto deleted = plan.changelog
+                           ? admin_requests::delete_known_topic(admin, plan.changelog->name, plan.changelog_id)
+                           : result<void>{};
+        !deleted)
       return fail(deleted.error().code,
                   "cannot delete topic '" + plan.changelog->name + "': " + deleted.error().detail);
     auto is_source = commits->erase({metadata::changelog_topic(plan.name), partition_id{0}}) > 0;

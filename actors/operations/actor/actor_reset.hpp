@@ -21,6 +21,7 @@ struct actor_reset {
   /// One with records that are not known to be the actor's, but that it could go on using; see topic_standing.
   std::optional<metadata::topic_role> unverified_role{};
   std::vector<std::string> risks{}; ///< why the rebuilt state would be wrong; the user must accept that explicitly
+  topic_id changelog_id{};
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

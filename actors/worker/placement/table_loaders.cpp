@@ -3,6 +3,8 @@
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/restorer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
+#include "actors/worker/any_thread/topology_view.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 
 namespace troupe::worker {
 
@@ -74,6 +76,11 @@ private:
 
 void table_loaders::follow(const metadata::metadata_image& image) {
   const auto& definition = actor_->definition;
+  const auto is_compacted = [&](const std::string& name) {
+    if (const auto catalog = actor_->actors ? actor_->actors->topics() : nullptr)
+      return catalog->likely_limits_of(name).needs_key;
+    return metadata::value_or_empty(image.find_topic(name)->configs, "cleanup.policy").contains("compact");
+  };
   for (const auto& name : definition.tables) {
     const auto& topic = *image.find_topic(name);
     auto& one = loaders_[name];
@@ -83,7 +90,8 @@ void table_loaders::follow(const metadata::metadata_image& image) {
       children_.remove(one.id);
     if (!one.table || one.topic != topic.id)
       one = {.topic = topic.id,
-             .table = std::make_shared<shared_table>(name, static_cast<std::size_t>(definition.table_max_bytes)),
+             .table = std::make_shared<shared_table>(name, static_cast<std::size_t>(definition.table_max_bytes),
+                                                     is_compacted(name)),
              .obstacle = {errc::busy, "reading table '" + name + "'"}};
     one.partitions = topic.partitions.size();
     auto spawn = [this, &one]() -> result<caf::actor> {

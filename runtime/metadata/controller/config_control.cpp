@@ -423,9 +423,10 @@ error config_control::alter_actor(const altered_resource& wanted) {
       pause = pause_after(image(), wanted.name, *pause);
     if (!pause)
       return std::move(pause).error();
-    if (const auto stored = parse_pause(value_or_empty(owner.current, actor_paused_key));
-        !stored.renamed_to.empty() && without_actor_state(to_configs(*actor)) != without_actor_state(owner.current))
-      return unfinished_command_error(wanted.name, stored);
+    if (known != nullptr && !pause->empty()
+        && without_actor_state(to_configs(*actor)) != without_actor_state(owner.current))
+      if (auto is_free = check_is_not_renamed(image(), wanted.name); !is_free)
+        return std::move(is_free).error();
     add(originals_records(image(), *actor));
     after = with_version(owner.current, std::move(*actor), image().level());
     if (records_pauses && !pause->empty())

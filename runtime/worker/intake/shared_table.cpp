@@ -34,8 +34,8 @@ result<void> shared_table::apply(const client::record_batch& records) {
       continue;
     const auto overhead_bytes = record.key->size() + state_entry_overhead_bytes;
     auto found = rows_.find(*record.key);
-    // A replay repeats an older record. Without a row, compaction has left only the copy.
-    if (found != rows_.end() && is_returned_letter(record.headers(), topic_))
+    // A replay repeats an older record. Compaction may have left only the copy, which the replay asks about.
+    if ((found != rows_.end() || !is_compacted_) && is_returned_letter(record.headers(), topic_))
       continue;
     // Partitions are read in any order, and clients may disagree on a key's partition.
     if (found != rows_.end() && found->second.partition != records.partition()

@@ -15,7 +15,8 @@ namespace troupe::worker {
 /// Thread-safe.
 class shared_table {
 public:
-  shared_table(std::string topic, std::size_t max_bytes) : topic_(std::move(topic)), max_bytes_(max_bytes) {}
+  shared_table(std::string topic, std::size_t max_bytes, bool is_compacted = false)
+      : topic_(std::move(topic)), max_bytes_(max_bytes), is_compacted_(is_compacted) {}
 
   const std::string& topic() const noexcept { return topic_; }
   /// Fails once the table has missed a record.
@@ -43,6 +44,7 @@ private:
 
   const std::string topic_;
   const std::size_t max_bytes_;
+  const bool is_compacted_;
   mutable std::shared_mutex mutex_;
   std::unordered_map<std::string, row, key_hash, std::equal_to<>> rows_;
   std::map<partition_id, offset> positions_;

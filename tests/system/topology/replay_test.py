@@ -347,7 +347,6 @@ def store_pause(broker, actor, value):
 def only_the_rename_ends_the_pause_of_an_unfinished_rename(broker):
     make_letters(broker, "former", COUNTING)
     store_pause(broker, "former", "by-command:rename:latter:1")
-    broker.run("actor", "pause", "former")
     for command in (["resume", "former"], ["replay", "former"], ["reset", "former", "--yes"], ["delete", "former", "--yes"]):
         check_contains(broker.refused("actor", *command), "`troupe actor rename former latter`")
     check_contains(broker.run("status", code=None).text, "`troupe actor rename former latter`")
@@ -421,10 +420,24 @@ def a_table_takes_a_replayed_job_whose_original_is_gone(broker):
     broker.run("consume", "fees", "--queue", "-g", "review", "-e", "--acknowledge", "reject")
     expect(lambda: "sent 1" in broker.run("group", "replay", "review").out, True, "the replay")
     broker.run("topic", "delete-records", "fees", "--before", 1, "--yes")
+    broker.run("topic", "alter", "fees", "--option", "cleanup.policy=compact", "--yes")
     script = "function handle(record) troupe.send('@-out', record.key, troupe.lookup('fees', 'tea')) end"
     deploy(broker, "charging", script, 'tables = ["fees"]', is_broken=False)
     broker.produce("charging-in", ["{}"])
     expect(lambda: committed(broker, "charging-out"), ["100"], "the fee")
+
+
+@cases.case
+def a_replayed_job_brings_no_deleted_row_back(broker):
+    broker.create_topic("roles")
+    broker.produce("roles", ["ada:1"], "--key-separator", ":")
+    broker.run("consume", "roles", "--queue", "-g", "grant", "-e", "--acknowledge", "reject")
+    broker.produce("roles", ["ada:"], "--key-separator", ":", "--empty-is-null")
+    expect(lambda: "sent 1" in broker.run("group", "replay", "grant").out, True, "the replay")
+    script = "function handle(record) troupe.send('@-out', record.key, troupe.lookup('roles', 'ada') or 0) end"
+    deploy(broker, "guard", script, 'tables = ["roles"]', is_broken=False)
+    broker.produce("guard-in", ["{}"])
+    expect(lambda: committed(broker, "guard-out"), ["0"], "the role")
 
 
 if __name__ == "__main__":

@@ -20,9 +20,15 @@ struct paused_actors : controller_fixture {
       CAF_REQUIRE(set(name, "type", "copy"));
   }
 
-  bool set(const std::string& actor, const std::string& key, const std::string& value) {
-    const altered_resource change{resource_kind::actor, actor, {{key, config_operation::set, value}}};
+  bool alter(const std::string& actor, std::vector<config_change> changes) {
+    const altered_resource change{resource_kind::actor, actor, std::move(changes)};
     return run<alter_configs_reply>(alter_configs{{change}}).resources.front().what == errc::none;
+  }
+  bool set(const std::string& actor, const std::string& key, const std::string& value) {
+    return alter(actor, {{key, config_operation::set, value}});
+  }
+  bool define(const std::string& actor, const std::string& paused) {
+    return alter(actor, {{"type", config_operation::set, "copy"}, {"paused", config_operation::set, paused}});
   }
   /// What is stored afterwards.
   std::string pause(const std::string& actor, const std::string& value) {
@@ -51,30 +57,36 @@ CAF_TEST(the pause of a user outlasts a running command) {
   CAF_CHECK_EQUAL(pause("a", "true:"), "true");
 }
 
-CAF_TEST(a rename holds both of its names until it gives up) {
-  pause("b", "true");
-  pause("a", "by-command:rename:b:1");
-  for (const auto* wanted : {"false", "by-command:skip", "by-command:rename:c:2"})
-    CAF_CHECK_EQUAL(pause("a", wanted), "refused");
-  CAF_CHECK(!set("a", "outputs", "other"));
-  CAF_CHECK_EQUAL(pause("b", "false"), "refused");
-  CAF_CHECK(set("c", "type", "copy"));
-  CAF_CHECK_EQUAL(pause("c", "by-command:rename:b:1"), "refused");
-  CAF_CHECK_EQUAL(pause("a", "by-command:rename::1"), "by-command:rename");
-  CAF_CHECK_EQUAL(pause("a", "false"), "");
-  CAF_CHECK_EQUAL(pause("b", "false"), "");
+CAF_TEST(a command cannot take the pause of a user for its own) {
+  pause("a", "true");
+  CAF_CHECK_EQUAL(pause("a", "by-command:reset"), "true:reset");
 }
 
-CAF_TEST(only the latest run of a rename completes its copy and none begins after that) {
+CAF_TEST(a rename holds both of its names until it gives up) {
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename:b:1"), "refused");
+  pause("a", "by-command:rename:c:1");
+  for (const auto* wanted : {"false", "true:", "by-command:skip", "by-command:rename:d:2"})
+    CAF_CHECK_EQUAL(pause("a", wanted), "refused");
+  CAF_CHECK(!set("a", "outputs", "other"));
+  CAF_CHECK(!set("c", "type", "copy"));
+  CAF_CHECK_EQUAL(pause("b", "by-command:rename:c:1"), "refused");
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename::1"), "by-command:rename");
+  CAF_CHECK_EQUAL(pause("a", "false"), "");
+  CAF_CHECK(set("c", "type", "copy"));
+}
+
+CAF_TEST(only the latest run of a rename defines the new actor and none begins after that) {
   pause("a", "by-command:rename:c:1");
   CAF_CHECK_EQUAL(pause("a", "by-command:rename:c:1"), "refused");
   CAF_CHECK_EQUAL(pause("a", "by-command:rename:c:2"), "by-command:rename:c:2");
-  for (const auto* of_first_run : {"by-command:rename:c:1:copied", "by-command:rename::1"})
-    CAF_CHECK_EQUAL(pause("a", of_first_run), "refused");
-  pause("a", "true");
-  CAF_CHECK_EQUAL(pause("a", "by-command:rename:c:2:copied"), "true:rename:c:2:copied");
+  CAF_CHECK_EQUAL(pause("a", "by-command:rename::1"), "refused");
+  CAF_CHECK(!define("c", "by-command:rename::1"));
+  CAF_CHECK(define("c", "by-command:rename::2"));
   for (const auto* wanted : {"by-command:rename:c:3", "by-command:rename::2"})
     CAF_CHECK_EQUAL(pause("a", wanted), "refused");
+  for (const auto* wanted : {"false", "by-command:reset", "by-command:rename:d:1", "by-command:rename::2"})
+    CAF_CHECK_EQUAL(pause("c", wanted), "refused");
+  CAF_CHECK(!set("c", "outputs", "other"));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
