@@ -350,9 +350,13 @@ def only_the_rename_ends_the_pause_of_an_unfinished_rename(broker):
     for command in (["resume", "former"], ["replay", "former"], ["reset", "former", "--yes"], ["delete", "former", "--yes"]):
         check_contains(broker.refused("actor", *command), "`troupe actor rename former latter`")
     check_contains(broker.run("status", code=None).text, "`troupe actor rename former latter`")
+    broker.run("actor", "pause", "former")
+    check_contains(broker.run("actor", "rename", "former", "latter", deadline_s=90).err, "resume latter")
+    store_pause(broker, "latter", "true:rename")  # as before its last step
+    check_contains(broker.run("status", code=None).text, "'latter' is paused by a rename")
     broker.run("actor", "rename", "former", "latter", deadline_s=90)
-    store_pause(broker, "latter", "by-command:rename")
-    broker.run("actor", "rename", "former", "latter", deadline_s=90)
+    check("by a rename" not in broker.run("status", code=None).text, "the rename has finished")
+    broker.run("actor", "resume", "latter")
     broker.run("actor", "wait", "latter", deadline_s=90)
 
 
