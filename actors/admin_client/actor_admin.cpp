@@ -185,7 +185,9 @@ result<metadata::actor_pause> read_pause(admin_client& admin, const metadata::ac
     return metadata::actor_pause{};
   const std::string key{metadata::actor_paused_key};
   return describe_actor_resources(admin, {actor.name}, std::vector{key}).transform([&](auto&& described) {
-    return metadata::parse_pause(described[actor.name][key]);
+    const auto& value = described[actor.name][key];
+    // If it was resumed since `actor` was read, there is no pause of a user to keep.
+    return value.empty() ? metadata::actor_pause{.is_by_command = true} : metadata::parse_pause(value);
   });
 }
 

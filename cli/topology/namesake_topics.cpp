@@ -6,6 +6,7 @@
 #include "runtime/topology/builtin_plan.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace troupe::command {
 
@@ -37,18 +38,17 @@ result<bool> reads_all_sources(admin_client& admin, const metadata::actor_defini
   });
 }
 
-/// Whether the former actor has forwarded records that wait, and has read a topic that is no input of the new one.
+/// Whether the former actor has forwarded records that wait, and its offsets are not for just the new one's inputs.
 result<bool> has_foreign_forwards(admin_client& admin, const metadata::actor_definition& actor) {
   const auto forwards = metadata::repartition_topic(actor.name);
   auto commits = admin.committed_offsets(actor.name);
   if (!commits)
     return fail(std::move(commits));
-  const auto is_foreign = [&](const auto& one) {
-    return !metadata::names_topic(actor, one.first) && std::ranges::none_of(metadata::topic_roles, [&](auto role) {
-      return one.first == metadata::owned_topic(actor.name, role);
-    });
-  };
-  if (std::ranges::none_of(*commits, is_foreign))
+  std::set<std::string> former_inputs{std::from_range, std::views::keys(*commits)};
+  former_inputs.erase(actor.dead_letter_topic);
+  for (const auto role : metadata::topic_roles)
+    former_inputs.erase(metadata::owned_topic(actor.name, role));
+  if (former_inputs == std::set<std::string>{std::from_range, actor.inputs})
     return false;
   return admin.list_offsets(forwards, admin_client::latest).transform([&](const auto& ends) {
     return std::ranges::any_of(ends, [&](const auto& end) { return end.second > (*commits)[forwards][end.first]; });

@@ -344,7 +344,20 @@ private:
             "The marked changes discard data. Type yes to apply them: "))
       return fail(errc::invalid_request,
                   "nothing was changed: the plan discards data; confirm it on a terminal or with --yes");
-    return subjects.check_unchanged();
+    return subjects.check_unchanged().and_then([this] { return check_removals_are_due(); });
+  }
+
+  /// While the prompt was open, another file may have declared a resource, or an actor may have begun to use it.
+  result<void> check_removals_are_due() const {
+    return reconcile(admin_, file_, options_).and_then([this](const reconciliation& now) -> result<void> {
+      for (const auto& shown : steps_) {
+        const auto is_same = [&](const step& one) { return change_title(one.change) == change_title(shown.change); };
+        if (shown.change.action == topology::change_action::remove && std::ranges::none_of(now.steps, is_same))
+          return fail(errc::invalid_request, "nothing was changed: the plan would no longer "
+                                                 + change_title(shown.change) + "; apply the file again");
+      }
+      return {};
+    });
   }
 
   const topology_arguments& arguments_;

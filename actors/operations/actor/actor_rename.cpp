@@ -14,6 +14,9 @@
 #include "runtime/worker/intake/input_lanes.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
 
+#include <array>
+#include <functional>
+
 namespace troupe::operations {
 
 namespace {
@@ -40,26 +43,33 @@ public:
     if (!earlier.command.empty() && (earlier.command != rename_command || !is_same_rename(earlier)))
       return std::unexpected{metadata::unfinished_command_error(from_, earlier)};
     pause_ = {!old->is_paused_by_user(), rename_command, to_, earlier.run};
+    follows_earlier_run_ = earlier.command == rename_command;
     auto checked = check(old->actor, is_dry_run);
     const auto is_copied = has_definition_ && earlier.renamed_to == to_;
     if (!checked && !is_dry_run && !earlier.renamed_to.empty())
       give_up(old->actor);
-    ++pause_.run;
-    if (checked && !is_copied)
+    if (checked && !is_copied) {
+      ++pause_.run;
       checked = admin_requests::store_pause(admin_, old->actor, pause_, is_dry_run);
+    }
     if (!checked || is_dry_run)
       return checked.transform([&] { return !pause_.is_by_command; });
     if (auto defined = is_copied ? result<void>{} : copy_and_define(old->actor); !defined) {
       give_up(old->actor);
-      return fail(std::move(defined));
+      return fail(defined.error().code, defined.error().detail + "; it stays paused until you rename or resume it");
     }
-    return copy_grants(admin_, from_, to_)
-        .and_then([&] { return admin_requests::delete_actor_groups(admin_, from_); })
-        .and_then([&] { return retire_old_topics(false); })
-        .and_then([&] { return delete_copied_replays(); })
-        .and_then([&] { return pass_on_pause_of_user(); })
-        .and_then([&] { return admin_requests::delete_actor_definition(admin_, from_); })
-        .and_then([&] { return resume(); });
+    // Once another run has finished, the old name may be that of another actor.
+    const std::array<std::function<result<void>()>, 6> steps{
+        [&] { return copy_grants(admin_, from_, to_); },
+        [&] { return admin_requests::delete_actor_groups(admin_, from_); },
+        [&] { return retire_old_topics(false); },
+        [&] { return delete_copied_replays(); },
+        [&] { return pass_on_pause_of_user(); },
+        [&] { return admin_requests::delete_actor_definition(admin_, from_); }};
+    for (const auto& step : steps)
+      if (auto done = check_is_latest_run().and_then(step); !done)
+        return fail(std::move(done));
+    return resume();
   }
 
 private:
@@ -95,8 +105,7 @@ private:
 
   /// The old actor still has everything, so it may be resumed. The controller refuses this once the new one is defined.
   void give_up(const metadata::actor_definition& actor) {
-    if (admin_requests::store_pause(admin_, actor, closing_pause()) && !pause_.is_by_command)
-      std::ignore = admin_requests::end_command_pause(admin_, from_, rename_command);
+    std::ignore = admin_requests::store_pause(admin_, actor, closing_pause());
   }
 
   /// What this run has read so far is older than whatever a later run writes.
@@ -104,7 +113,9 @@ private:
     if (!is_recorded_)
       return {};
     return admin_requests::read_pause(admin_, {.name = from_, .paused = true}).and_then([&](const auto& latest) {
-      return latest.run == pause_.run ? result<void>{} : fail(errc::busy, "another run of this rename has taken over");
+      return latest.run == pause_.run && latest.renamed_to == to_
+                 ? result<void>{}
+                 : fail(errc::busy, "another run of this rename has taken over");
     });
   }
 
@@ -172,7 +183,8 @@ private:
     if (!commits)
       return fail(std::move(commits));
     has_definition_ = existing.has_value();
-    has_copy_ = is_recorded_ && existing ? pause_.run > 0 : is_copy(*commits);
+    has_copy_ =
+        is_recorded_ && existing ? pause_.run > 0 : (follows_earlier_run_ || !is_recorded_) && is_copy(*commits);
     if (!has_copy_ && existing)
       return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
     if (!has_copy_
@@ -204,12 +216,14 @@ private:
         return fail(std::move(replaced));
       if (!replaced->claimant.empty())
         return std::unexpected<error>(foreign_topic_error(*replaced, to_, role));
-      // What an earlier rename has left in a topic was copied then. check_new_name() has looked at the changelog.
-      auto is_free = replaced->is == kind::foreign ? is_retired_topic(admin_, to_, role)
-                                                   : result<bool>{replaced->is != kind::unverified};
+      // What an earlier rename has left in a topic was copied then, but others may write letters to it.
+      // check_new_name() has looked at the changelog.
+      auto is_free = replaced->is == kind::foreign && role != metadata::topic_role::failed
+                         ? is_retired_topic(admin_, to_, role)
+                         : result<bool>{replaced->is != kind::unverified && replaced->is != kind::foreign};
       if (!is_free)
         return fail(std::move(is_free));
-      if (!has_copy_ && !*is_free)
+      if ((is_recorded_ || !has_copy_) && !*is_free)
         return fail(errc::invalid_argument,
                     "the topic '" + replaced->topic->name + "' already has data: delete it, or choose another name");
       if (auto unshared = replaced->topic ? check_no_other_writer(admin_, to_, role) : result<void>{}; !unshared)
@@ -462,6 +476,7 @@ private:
   metadata::actor_pause pause_;     ///< that this run gives the old one
   bool is_recorded_ = false;        ///< whether the cluster stores that pause
   bool has_definition_ = false;     ///< under the new name
+  bool follows_earlier_run_ = false;
   bool has_copy_ = false;
 };
 

@@ -45,7 +45,7 @@ result<void> empty_topic(admin_client& admin, const actor_reset& plan, metadata:
   std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; });
   auto settings = admin.describe_topic(topic).and_then(
       [&](const auto& found) { return admin_requests::settings_of_topic(admin, found); });
-  if (auto deleted = admin.delete_topic(topic); !deleted)
+  if (auto deleted = admin_requests::delete_known_topic(admin, topic, plan.topic_ids.at(role)); !deleted)
     return fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
   if (!settings || role == metadata::topic_role::replay) // the next replay creates that one
     return {};
@@ -79,6 +79,7 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
   }
   if (auto unshared = check_no_other_writer(admin, actor.name, role); !unshared)
     return unshared;
+  plan.topic_ids[role] = standing->topic->id;
   if (!is_changelog) {
     plan.emptied_roles.push_back(role);
     return {};
@@ -86,7 +87,6 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
   return admin_requests::settings_of_topic(admin, *standing->topic).transform([&](admin_client::new_topic copy) {
     copy.partitions = instances.value_or(copy.partitions);
     plan.changelog = std::move(copy);
-    plan.changelog_id = standing->topic->id;
   });
 }
 
@@ -269,9 +269,9 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
     if (auto allowed = commits.and_then([&](const auto& all) { return store_group_commits(admin, plan.name, all); });
         !allowed)
       return allowed;
-    if (auto deleted = plan.changelog
-                           ? admin_requests::delete_known_topic(admin, plan.changelog->name, plan.changelog_id)
-                           : result<void>{};
+    if (auto deleted = plan.changelog ? admin_requests::delete_known_topic(
+                           admin, plan.changelog->name, plan.topic_ids.at(metadata::topic_role::changelog))
+                                      : result<void>{};
         !deleted)
       return fail(deleted.error().code,
                   "cannot delete topic '" + plan.changelog->name + "': " + deleted.error().detail);

@@ -1,6 +1,7 @@
 """The owner of a topic: how it is recorded, what keeps it, and troupe actor adopt"""
 
 import process
+from commands import on_terminal
 from linked import Link, single_node
 from report import Cases, check_contains, check_equal, expect, main
 
@@ -55,6 +56,20 @@ def the_owner_outlasts_changes_of_configs_a_reset_and_a_rename():
         retired = {topic: f"{owner}/retired" for topic, owner in OWNERS.items()}
         check_equal(owners(broker), retired | renamed, "the owners after a rename")
         check_equal(order(broker, "sums"), 3, "the count after a rename")
+
+
+@cases.case
+def a_prune_spares_a_topic_that_another_file_declares_during_the_prompt():
+    with started() as broker:
+        first, second = broker.folder / "first.toml", broker.folder / "second.toml"
+        for file in (first, second):
+            file.write_text('topic = [{name = "reports"}]')
+        broker.run("apply", first)
+        first.write_text("topic = []")
+        prune = ["apply", str(first), "--prune"]
+        code, screen = on_terminal(broker, "yes", *prune, meanwhile=lambda: broker.run("apply", second))
+        check_equal((code, "would no longer" in screen), (1, True), screen)
+        broker.run("topic", "describe", "reports")
 
 
 @cases.case
