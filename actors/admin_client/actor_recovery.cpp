@@ -165,10 +165,13 @@ result<void> while_stopped(admin_client& admin, const std::string& name, const s
                 "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
   const auto is_recorded =
       target->is_placed && read_pause(admin, {.name = name, .paused = true}).value_or(wanted).command == command;
+  constexpr int attempts_max = 3;
   auto changed = await_no_members(admin, name).and_then(change);
-  // A node may start the actor for an earlier resume before it learns of the pause.
+  // A node may start the actor for an earlier resume before it learns of the pause. Its group then refuses the change.
+  for (int attempt = 1; attempt < attempts_max && !changed && changed.error() == errc::unknown_member; ++attempt)
+    changed = await_no_members(admin, name).and_then(change);
   if (!changed && changed.error() == errc::unknown_member)
-    changed = fail(errc::group_not_empty, "actor '" + name + "' was still starting, so run the command again");
+    changed = fail(errc::group_not_empty, "actor '" + name + "' keeps starting, so run the command again");
   const auto must_resume = target->is_placed && wanted.is_by_command;
   if (auto resumed = is_recorded   ? end_command_pause(admin, name, command).transform([](bool) {})
                      : must_resume ? control_actor(admin, name, actor_control::resume)

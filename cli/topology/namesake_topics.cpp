@@ -58,10 +58,14 @@ result<bool> has_foreign_forwards(admin_client& admin, const metadata::actor_def
 result<bool> would_get_foreign_records(admin_client& admin, const metadata::actor_definition& actor,
                                        metadata::topic_role role, bool has_offsets) {
   return inherits_records(admin, actor, role).and_then([&](bool inherits) -> result<bool> {
-    if (!inherits || !has_offsets)
-      return inherits;
+    if (!inherits)
+      return false;
+    // A link may have copied the state without the offsets. The plan then asks before the actor takes that over.
+    auto continues = has_offsets ? true : inherits_records(admin, actor, metadata::topic_role::changelog);
+    if (!continues || !*continues)
+      return continues.transform(std::logical_not<>{});
     if (role == metadata::topic_role::repartition)
-      return has_foreign_forwards(admin, actor);
+      return has_offsets ? has_foreign_forwards(admin, actor) : false;
     return reads_all_sources(admin, actor, metadata::owned_topic(actor.name, role)).transform(std::logical_not<>{});
   });
 }

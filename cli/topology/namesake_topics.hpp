@@ -15,8 +15,8 @@ result<void> mark_inherited_state(admin_client& admin, const topology::desired_s
 void refuse_taken_letter_topics(admin_client& admin, const topology::desired_state& desired,
                                 const topology::cluster_state& actual, topology::plan& planned);
 
-/// A new actor gets the records in NAME-replay and NAME-repartition of a former one only together with its offsets and
-/// all its inputs.
+/// A new actor gets the records in NAME-replay and NAME-repartition of a former one only together with its offsets or
+/// state, and all its inputs.
 result<void> refuse_foreign_records(admin_client& admin, const topology::desired_state& desired,
                                     const topology::cluster_state& actual, topology::plan& planned);
 

@@ -320,9 +320,13 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   return mark_inherited_state(plan.admin, plan.desired, actual, planned);
 }
 
-/// An interrupted rename leaves a paused copy of the former actor, whose commits all name that actor.
+/// An interrupted rename leaves a paused copy of the former actor. Below metadata.version 16, only its commits say so.
 result<bool> is_unfinished_copy(admin_client& admin, const metadata::actor_definition& copy,
-                                const metadata::actor_definition& former) {
+                                const metadata::actor_definition& former, metadata::metadata_level level) {
+  if (level >= metadata::metadata_level::recorded_owners)
+    return admin_requests::read_pause(admin, former).transform([&](const auto& pause) {
+      return pause.renamed_to == copy.name;
+    });
   if (!copy.paused || copy.type != former.type || copy.inputs != former.inputs || copy.outputs != former.outputs)
     return false;
   return fetch_group_commits(admin, copy.name, true).transform([&](const client::offset_map& commits) {
@@ -342,7 +346,7 @@ result<std::map<std::string, std::string>> find_stale_renames(const planning& pl
     if (former == actual.actors.end() || scope == topology::plan_scope::placement)
       continue;
     if (const auto existing = actual.actors.find(name); existing != actual.actors.end()) {
-      auto continues = is_unfinished_copy(plan.admin, existing->second, former->second);
+      auto continues = is_unfinished_copy(plan.admin, existing->second, former->second, actual.level);
       if (!continues)
         return fail(std::move(continues));
       if (!*continues)

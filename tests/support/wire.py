@@ -13,7 +13,7 @@ import process
 PRODUCE, FETCH, LIST_OFFSETS, METADATA, API_VERSIONS, CREATE_TOPICS, DELETE_TOPICS = 0, 1, 2, 3, 18, 19, 20
 FIND_COORDINATOR, INIT_PRODUCER_ID, ALTER_PARTITION_REASSIGNMENTS = 10, 22, 45
 INCREMENTAL_ALTER_CONFIGS = 44
-TOPIC_RESOURCE, BROKER_RESOURCE = 2, 4
+TOPIC_RESOURCE, BROKER_RESOURCE, ACTOR_RESOURCE = 2, 4, 64
 CODECS = {0: "none", 1: "gzip", 2: "snappy", 3: "lz4", 4: "zstd"}
 HEADER_BYTES = 61  # of a record batch
 FLUSHED_BYTES = 300_000  # a batch of this size is in a segment at once; a small one takes 10 s
@@ -201,8 +201,12 @@ class Connection:
         return r.array(lambda: (r.string(), r.number("h")))[0][1]
 
     def set_config(self, resource_type, name, key, value):
+        return self.set_configs(resource_type, name, {key: value})
+
+    def set_configs(self, resource_type, name, configs):
         """(error, message)"""
-        body = struct.pack(">ib", 1, resource_type) + string(name) + struct.pack(">i", 1) + string(key) + b"\0" + string(str(value))
+        body = struct.pack(">ib", 1, resource_type) + string(name) + struct.pack(">i", len(configs))
+        body += b"".join(string(key) + b"\0" + string(str(value)) for key, value in configs.items())
         r = self.call(INCREMENTAL_ALTER_CONFIGS, 0, body + b"\0")
         r.number("i")
         (error, message, _, _), = r.array(lambda: (r.number("h"), r.string(), r.number("b"), r.string()))

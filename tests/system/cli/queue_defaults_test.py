@@ -165,6 +165,8 @@ def a_running_worker_keeps_its_failed_jobs_once_the_upgrade_is_finalized(_):
         running = process.launch([node.BINARY, *worker], log)
         process.wait_until(lambda: "is discarded" in log.read_text(), 30, "the first job")
         expect(lambda: broker.command("group", "describe", topic)[0]["discarded"], 1, "the discarded jobs")
+        check_contains(broker.refused("cluster", "upgrade"), "`troupe actor pause counter`")
+        broker.run("actor", "pause", "counter")
         broker.run("cluster", "upgrade")
         broker.produce(topic, ["after"])
         expect(lambda: "upgraded-failed" in topics(broker) and broker.values("upgraded-failed"), ["after"], "letters")

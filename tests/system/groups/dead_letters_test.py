@@ -213,6 +213,7 @@ def an_upgraded_group_keeps_whole_records(_: node.Broker) -> None:
         member = job(old, "older", old.create_topic("dlq.older"))
         error, message = member.connection.set_config(GROUP_RESOURCE, "older", COPY, "true")
         check(error == 40 and "troupe cluster upgrade" in message, f"{COPY} at share.version 1: {message}")
+        old.run("actor", "pause", "counter")
         old.command("cluster", "upgrade")
         configure(old, wire.TOPIC_RESOURCE, "dlq.older", ENABLE, "true")
         fail(member)

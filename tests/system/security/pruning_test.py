@@ -3,6 +3,7 @@
 import console_api
 import node
 import process
+import wire
 from report import Cases, check_contains, check_equal, expect, main
 
 cases = Cases("pruning")
@@ -346,10 +347,16 @@ def an_interrupted_rename_is_continued():
         apply(broker, "one.toml", counter("old"))
         broker.produce("orders", ["ada:1"], "-k", ":")
         broker.run("actor", "wait", "old")
-        # This leaves what an interruption would: the old actor, and its paused copy.
         broker.run("actor", "pause", "old")
         broker.run("actor", "rename", "old", "new")
         apply(broker, "one.toml", counter("old"))
+        check_contains(broker.refused("actor", "rename", "old", "new"), "already exists")  # that rename has finished
+        # This leaves what an interruption would: the old actor, and its paused copy.
+        broker.run("actor", "delete", "new", "--yes")
+        copy = {"type": "aggregate", "inputs": "orders", "paused": "true:rename::1"}
+        with broker.connect() as connection:
+            for name, configs in (("old", {"paused": "true:rename:new:1"}), ("new", copy)):
+                check_equal(connection.set_configs(wire.ACTOR_RESOURCE, name, configs)[0], 0, name)
         check_contains(apply(broker, "one.toml", counter("new", more='renamed_from = "old"')).out, "renamed from old")
         check_equal(actor_names(broker), ["new"], "the actors")
 

@@ -6,11 +6,11 @@ import subprocess
 import console_api
 import node
 import process
+import wire
 from commands import on_terminal
 from report import Cases, check, check_contains, check_equal, expect, main
 
 cases = Cases("replay")
-ACTOR_RESOURCE = 64
 KEYS = ["ada", "bob", "eve", "joe", "kim", "lee"]
 STATELESS = "function handle(record) BUG troupe.send('@-out', record.key, record.topic) end"
 COUNTING = (
@@ -340,7 +340,7 @@ def more_partitions_before_a_delay_discard_nothing(broker):
 def store_pause(broker, actor, value):
     """Leaves what a command leaves if it is killed at that step."""
     with broker.connect() as connection:
-        check_equal(connection.set_config(ACTOR_RESOURCE, actor, "paused", value)[0], 0, "the pause")
+        check_equal(connection.set_config(wire.ACTOR_RESOURCE, actor, "paused", value)[0], 0, "the pause")
 
 
 @cases.case
