@@ -347,7 +347,12 @@ def store_pause(broker, actor, value):
 def only_the_rename_ends_the_pause_of_an_unfinished_rename(broker):
     make_letters(broker, "former", COUNTING)
     store_pause(broker, "former", "by-command:rename:latter:1")
-    for command in (["resume", "former"], ["replay", "former"], ["reset", "former", "--yes"], ["delete", "former", "--yes"]):
+    for command in (
+        ["resume", "former"],
+        ["replay", "former"],
+        ["reset", "former", "--yes"],
+        ["delete", "former", "--yes"],
+    ):
         check_contains(broker.refused("actor", *command), "`troupe actor rename former latter`")
     check_contains(broker.run("status", code=None).text, "`troupe actor rename former latter`")
     broker.run("actor", "pause", "former")
