@@ -234,8 +234,9 @@ result<void> backup_reader::load_state(stored_partition& into) const {
     auto older = whole_head((*keys)[i]);
     if (!older)
       return fail(std::move(older));
+    const auto are_backups = !older->state.is_tiered() && !newest->state.is_tiered();
     if (older->damage.empty() && older->state.has_records()
-        && (!older->state.is_tiered() || older->state.end >= newest->missing_from)) {
+        && (are_backups || older->state.end >= newest->missing_from)) {
       best = std::move(*older);
       break;
     }

@@ -53,6 +53,8 @@ add_simulation_test(simulation_healing/seeds --only --healing --seeds 1-15 --sec
 add_simulation_test(simulation_links/seeds --only --links --seeds 1-12 --seconds 10)
 add_simulation_test(simulation_tiering/first-seeds --only --tiering --seeds 21-24 --seconds 20)
 add_simulation_test(simulation_restores/seeds --only --live-restore --seeds 1-12 --seconds 2)
+# A tiered partition whose newest objects are missing, and whose earlier backup is whole.
+add_simulation_test(simulation_restores/earlier-backup --seeds 113591967846 --seconds 20)
 foreach(feature caching queues tiering transactions)
   add_simulation_test(simulation_${feature}/seeds --only --${feature} --seeds 1-20 --seconds 30)
   troupe_slow(simulation_${feature}/seeds)
