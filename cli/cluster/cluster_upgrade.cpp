@@ -1,5 +1,6 @@
 // troupe cluster upgrade: finalizes a rolling upgrade by raising every feature to the newest level.
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/operations/tier/borrowed_objects.hpp"
 #include "actors/operations/tier/first_backups.hpp"
@@ -69,8 +70,10 @@ bool reaches(const upgrade_plan& changes, metadata::metadata_level gate) {
 result<void> check_programs_are_running(admin_client& client) {
   const auto workers = admin_requests::list_workers(client);
   const auto actors = admin_requests::list_actors(client);
-  if (!workers || !actors) // finalizing needs no permission to list them
-    return {};
+  if (!workers || !actors) { // finalizing needs no permission to list them
+    const auto& why = workers ? actors.error() : workers.error();
+    return admin_requests::is_unavailable(why) ? fail(why.code, why.detail) : result<void>{};
+  }
   for (const auto& [name, actor] : *actors) {
     const auto has_type = [&](const auto& host) { return std::ranges::contains(host.types, actor.type); };
     if (!actor.paused && !builtin_traits(actor) && std::ranges::none_of(*workers, has_type))

@@ -1,4 +1,5 @@
 // troupe group: its subcommands, and list and delete.
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/permission_check.hpp"
@@ -64,13 +65,18 @@ result<queue_replay_plan> plan_queue_replay(const replay_arguments& arguments, a
   auto preview = arguments.options;
   preview.only_checks = true;
   return operations::replay_queue_letters(client, arguments.name, preview).and_then([&](const auto& letters) {
-    return operations::other_readers(client, arguments.name, letters.written_topics).transform([&](const auto& others) {
-      queue_replay_plan plan{letters.until, others};
-      for (const auto& topic : letters.written_topics)
-        if (operations::is_compacted_topic(client, topic).value_or(false))
-          plan.compacted_topics.insert(topic);
-      return plan;
-    });
+    return operations::other_readers(client, arguments.name, letters.written_topics)
+        .and_then([&](const auto& others) -> result<queue_replay_plan> {
+          queue_replay_plan plan{letters.until, others};
+          for (const auto& topic : letters.written_topics) {
+            const auto is_compacted = operations::is_compacted_topic(client, topic);
+            if (!is_compacted && admin_requests::is_unavailable(is_compacted.error()))
+              return std::unexpected{is_compacted.error()};
+            if (is_compacted.value_or(false))
+              plan.compacted_topics.insert(topic);
+          }
+          return plan;
+        });
   });
 }
 
