@@ -152,7 +152,7 @@ private:
   link_handle control_; ///< null between attempts
   bool control_up_ = false;
   std::uint64_t control_count_ = 0;  ///< control links so far: each goes to the next candidate
-  std::size_t control_attempt_ = 0;  ///< since one answered
+  std::size_t control_attempt_ = 0;  ///< since one answered and lasted
   std::size_t control_misses_ = 0;   ///< that were left because they said nothing
   std::uint64_t round_ = 0;          ///< of questions for metadata
   bool asking_ = false;              ///< its answer is due
@@ -162,6 +162,7 @@ private:
   std::size_t unhelpful_ = 0;        ///< answers in a row that were the same after such a complaint
   std::size_t behind_ = 0;           ///< answers in a row that told of earlier leaders than are known
   std::size_t soon_left_ = soon_max; ///< questions that need not wait long, since there were news or a broker was lost
+  std::optional<std::int64_t> first_answer_ms_; ///< of the current control link
   std::vector<parked_reply> parked_;
   std::optional<wire::metadata_response> latest_;
   cluster_picture picture_{metadata::metadata_image::empty(), {}};

@@ -21,12 +21,8 @@ constexpr std::size_t unhelpful_max = 25;
 /// As long for one that tells of leaders from before those that are known. What another one says then is believed: the
 /// cluster may have been set back.
 constexpr std::size_t behind_max = 25;
-
-bool lacks_leaders(const wire::metadata_response& response) {
-  return std::ranges::any_of(response.topics, [](const auto& topic) {
-    return std::ranges::any_of(topic.partitions, [](const auto& one) { return one.leader_id < 0; });
-  });
-}
+/// An isolated broker answers and then disconnects, so an answer alone does not end the backoff.
+constexpr std::int64_t stable_link_ms = 1'000;
 
 } // namespace
 
@@ -84,7 +80,8 @@ void gateway_state::on_link_up(const link_up& message) {
 
 void gateway_state::on_link_trouble(const link_trouble& message) {
   on_trouble(message.why);
-  if (message.code == errc::authentication_failed && control_attempt_ + 1 >= candidates().size()) // all were tried
+  const auto are_all_tried = (first_answer_ms_ ? 0 : control_attempt_) + 1 >= candidates().size();
+  if (message.code == errc::authentication_failed && are_all_tried)
     settings_.report->set_rejected(message.why);
   if (message.link != control_)
     return;
@@ -98,6 +95,8 @@ void gateway_state::lose_control() {
   asking_ = false;
   ++round_; // what was asked is not answered any more
   release(round_, errc::busy);
+  if (const auto since = std::exchange(first_answer_ms_, {}); since && age_timer_.now_ms() - *since >= stable_link_ms)
+    control_attempt_ = 0;
   // The others are asked at once: a pause is due when all of them have been tried.
   auto others = std::max<std::size_t>(candidates().size(), 1);
   auto pause = ++control_attempt_ % others == 0 ? backoff(control_attempt_ / others - 1) : std::chrono::milliseconds{0};
@@ -146,9 +145,7 @@ void gateway_state::on_metadata(metadata_arrived& message) {
       on_trouble("the broker supports no version of Metadata that this client supports");
     return;
   }
-  // An isolated broker names no leaders and then disconnects. Reconnecting to it must back off.
-  if (!lacks_leaders(*message.answer))
-    control_attempt_ = 0;
+  first_answer_ms_ = first_answer_ms_.value_or(age_timer_.now_ms());
   control_misses_ = 0;
   if (is_behind(*message.answer, *picture_.image) && ++behind_ <= behind_max) {
     if (behind_ == behind_max && candidates().size() > 1)

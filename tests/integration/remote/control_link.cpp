@@ -181,6 +181,22 @@ CAF_TEST(the only node there is is never left) {
   CAF_CHECK(!links[0]->left);
 }
 
+CAF_TEST(nodes that answer and then disconnect are asked less and less often) {
+  start({{"one", 1}, {"two", 1}});
+  wire::metadata_response without_topics;
+  without_topics.cluster_id = "cluster";
+  std::size_t served = 0;
+  for (auto left = 1s + 0ms; left > 0ms; left -= 1ms, advance_time(1ms))
+    if (served < links.size()) {
+      connect(served);
+      answer(served, without_topics);
+      anon_send(gateway, remote::link_trouble{links[served++]->link, "this node is isolated"});
+      sched.run();
+    }
+  CAF_CHECK_GREATER(served, 3U);
+  CAF_CHECK_LESS(served, 30U); // about 12 pauses, from 20 ms on, fit into a second
+}
+
 CAF_TEST(a broker that is gone is tried again as soon as there are news) {
   start({{"one", 1}});
   connect(0);
