@@ -170,7 +170,7 @@ void archiver::send_commit() {
 
 void archiver::take_step() {
   drop_outdated_rewrite();
-  if (goal_.kind != state_->kind && goal_.is_leading && !refuses_writes())
+  if (goal_.kind != state_->kind && goal_.is_leading && !refuses_writes() && !awaits_backup())
     change_kind();
   else if (!state_ || (!succession_.is_settled() && succession_.is_patient())) // the state may yet be replaced
     return;
@@ -238,9 +238,18 @@ void archiver::change_kind() {
            .history = succession_.next_history()});
 }
 
+bool archiver::is_tiering_backup() const {
+  return state_->kind == tier_kind::backup && goal_.kind == tier_kind::tiered;
+}
+
+// Until the store has answered, the backup may be usable, and nothing could be uploaded in its place.
+bool archiver::awaits_backup() const {
+  return is_tiering_backup() && state_->has_records() && !(succession_.is_settled() && known_manifest());
+}
+
 // The objects of a log that was never compacted are those that tiering would upload again.
 bool archiver::can_tier_backup() const {
-  if (state_->kind != tier_kind::backup || goal_.kind != tier_kind::tiered || !succession_.is_settled())
+  if (!is_tiering_backup() || !succession_.is_settled())
     return false;
   return known_manifest() && !needs_rewrite() && manifest_->compacted_end == offset{0}
          && state_->start <= log_.log_start() && log_.log_start() < state_->end;

@@ -96,6 +96,8 @@ private:
   void take_step();
   void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
   void change_kind();
+  bool is_tiering_backup() const;
+  bool awaits_backup() const;
   bool can_tier_backup() const;
   void skip_sequences();
   bool is_ready_to_write() const {

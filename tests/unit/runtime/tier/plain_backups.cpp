@@ -103,6 +103,22 @@ CAF_TEST(tiering takes the objects of the backup over) {
   CAF_CHECK(store_equals_log() && keys() == reachable());
 }
 
+CAF_TEST(a new leader keeps the backup while the store is down and then tiers it) {
+  write(600);
+  settle();
+  const auto uploaded = keys(".data");
+  bucket.faults.is_down = true;
+  leaders.clear();
+  elect_other();
+  goal.kind = tier_kind::tiered;
+  pass(60'000);
+  CAF_CHECK(state().kind == tier_kind::backup && state().end == log.log_end());
+  bucket.faults = {};
+  settle();
+  CAF_CHECK(state().is_tiered() && state().end == log.log_end());
+  CAF_CHECK(keys(".data") == uploaded);
+}
+
 CAF_TEST(tiering does not take over a backup that was compacted) {
   write(600);
   compact_oldest_segment();
