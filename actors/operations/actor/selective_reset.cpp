@@ -186,26 +186,46 @@ result<void> check_nothing_is_moving(admin_client& admin, const selective_reset&
                   + actor.name + "` returns");
 }
 
-/// A later replay would add such a letter to a state that has already had its input.
-result<void> check_no_waiting_letters(admin_client& admin, const selective_reset& plan) {
-  const auto& actor = plan.actor;
+/// A later replay would handle such a letter although the reset has repeated its input.
+result<void> check_no_waiting_letters(admin_client& admin, const metadata::actor_definition& actor,
+                                      const std::function<bool(const client::received_record&)>& is_repeated) {
   // The ACLs also hide a missing topic, and most actors never get a NAME-failed.
   if (!actor.may_have_letters() || (actor.uses_failed_topic() && is_hidden_topic(admin, metadata::letter_topic(actor))))
     return {};
   key_set keys;
   auto note = [&](partition_id, const client::received_record& letter, bool can_be_sent) {
-    if (can_be_sent && letter.key && plan.selection.keys.contains(*letter.key))
-      keys.emplace(*letter.key);
+    if (can_be_sent && is_repeated(letter))
+      keys.emplace(letter.key.value_or(""));
   };
   const auto read = replay_dead_letters(admin, actor.name, replay_options{.only_checks = true, .on_letter = note});
   if (!read)
     return fail(read.error().code, "it is unknown whether the keys have dead letters: " + read.error().detail);
   if (keys.empty())
     return {};
-  return fail(errc::busy,
-              "the dead letters of " + list_of_keys(keys)
-                  + " would count twice if they were replayed after the reset: first run `troupe actor replay "
-                  + actor.name + " --key KEY --skip`, or replay them");
+  const auto has_keyless = keys.contains("");
+  return fail(errc::busy, "the dead letters of " + (has_keyless ? "some selected inputs" : list_of_keys(keys))
+                              + " would count twice if they were replayed after the reset: first run `troupe actor "
+                                "replay "
+                              + actor.name + (has_keyless ? " --where CONDITION" : " --key KEY")
+                              + " --skip`, or replay them");
+}
+
+result<void> check_no_letters_of_keys(admin_client& admin, const selective_reset& plan) {
+  return check_no_waiting_letters(admin, plan.actor, [&](const client::received_record& letter) {
+    return letter.key && plan.selection.keys.contains(*letter.key);
+  });
+}
+
+/// By their content, because a letter that has failed again names the replay topic as its origin.
+result<void> check_no_letters_of_inputs(admin_client& admin, const selective_reset& plan) {
+  const auto text = [](const std::optional<bytes>& data) { return data ? data->view() : std::string_view{}; };
+  std::set<std::pair<std::string_view, std::string_view>> repeated;
+  for (const auto& [partition, inputs] : plan.inputs->found())
+    for (const auto& one : inputs)
+      repeated.emplace(text(one.record.key), text(one.record.value));
+  return check_no_waiting_letters(admin, plan.actor, [&](const client::received_record& letter) {
+    return repeated.contains({letter.key.value_or(""), letter.value.value_or("")});
+  });
 }
 
 // --- inputs that are gone ---
@@ -326,7 +346,7 @@ result<void> plan_keys(admin_client& admin, selective_reset& plan, const selecte
   auto followed =
       check_state_is_by_key(state, plan.selection)
           .and_then([&] { return check_nothing_is_moving(admin, plan, commits); })
-          .and_then([&] { return check_no_waiting_letters(admin, plan); })
+          .and_then([&] { return check_no_letters_of_keys(admin, plan); })
           .and_then([&] { return plan.inputs->follow(admin, commits); })
           .and_then([&] { return plan.forwards ? plan.inputs->drop_waiting(admin, commits) : result<void>{}; });
   if (!followed)
@@ -394,7 +414,7 @@ result<void> plan_without_state(admin_client& admin, selective_reset& plan, cons
     inputs->drop_retries();
   plan.keys = keys_of_inputs(*inputs).size();
   plan.inputs = std::move(*inputs);
-  return {};
+  return check_no_letters_of_inputs(admin, plan);
 }
 
 /// A type that may use stores counts as one without state until it has stored something.

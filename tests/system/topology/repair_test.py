@@ -340,6 +340,23 @@ def a_dead_letter_does_not_count_twice(broker):
 
 
 @cases.case
+def nor_does_that_of_an_actor_without_state(broker):
+    letters = 'dead_letter_topic = "forgetful-dead"'
+    broker.run("topic", "create", "forgetful-dead")
+    deploy(broker, "forgetful", "+", 'function handle(record) error("wrong") end\n', letters)
+    write(broker, "forgetful", [1], keys=["ada"])
+    wait(broker, "forgetful")
+    deploy(broker, "forgetful", "+", STATELESS, letters)
+    reset = ["actor", "reset", "forgetful", "--key", "ada", "--yes"]
+    check_contains(broker.refused(*reset), "the dead letters of 'ada'", "--skip")
+    broker.run("actor", "replay", "forgetful", "--key", "ada", "--skip")
+    broker.run(*reset)
+    broker.run("actor", "replay", "forgetful")
+    wait(broker, "forgetful")
+    check_equal([one["value"] for one in outputs(broker, "forgetful-out")], ["+1"], "the outputs")
+
+
+@cases.case
 def state_in_a_cycle_is_refused(broker):
     back = '[[actor]]\nname = "back"\ntype = "copy"\ninputs = ["looped-replies"]\noutputs = ["looped-in"]\n'
     deploy(broker, "looped", "+", extra=back + 'principal = "User:back"\ngrant_acls = true')
