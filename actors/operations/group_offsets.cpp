@@ -3,11 +3,14 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
+#include "actors/operations/actor_traits.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
+#include "runtime/worker/rescale/rescalable.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace troupe::operations {
 
@@ -49,6 +52,21 @@ result<bool> moves_to_end(admin_client& admin, const offset_reset& request, cons
   return standing_of(admin, {.name = request.group}, repartition).transform(&topic_standing::is_actors);
 }
 
+bool refers_to_state(const client::group_offset& commit) {
+  const auto mark = worker::parse_input_mark(commit.metadata).changelog;
+  return mark && mark->end > offset{0};
+}
+
+/// The sum of the distances by which offsets move in one direction: 1 is forward, and -1 is back.
+std::int64_t moved_records(const offset_reset_plan& plan, std::int64_t direction) {
+  std::int64_t sum = 0;
+  for (const auto& [topic, offsets] : plan.after)
+    for (const auto& [partition, at] : offsets)
+      if (const auto old = plan.before.at(topic).at(partition); old != no_offset)
+        sum += std::max<std::int64_t>((at - old) * direction, 0);
+  return sum;
+}
+
 } // namespace
 
 result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group) {
@@ -76,15 +94,16 @@ discard_list offset_discards(admin_client& admin, const std::string& group, cons
   return {"Group '" + group + "' loses its offsets in " + counted(count, "partition") + '.'};
 }
 
+std::int64_t offset_reset_plan::repeats_in_state() const { return has_state ? moved_records(*this, -1) : 0; }
+
 discard_list offset_reset_plan::discards() const {
-  std::int64_t skipped = 0;
-  for (const auto& [topic, offsets] : after)
-    for (const auto& [partition, at] : offsets)
-      if (const auto old = before.at(topic).at(partition); old != no_offset && old < at)
-        skipped += at - old;
-  if (skipped == 0)
-    return {};
-  return {"Group '" + group + "' skips " + counted(skipped, "record") + '.'};
+  discard_list found;
+  if (const auto skipped = moved_records(*this, 1); skipped > 0)
+    found.push_back("Group '" + group + "' skips " + counted(skipped, "record") + '.');
+  if (const auto repeats = repeats_in_state(); repeats > 0)
+    found.push_back("The state of actor '" + group + "' gets " + counted(repeats, "record")
+                    + " a second time. `troupe actor reset " + group + "` empties it first.");
+  return found;
 }
 
 result<void> check_offsets_are_separable(admin_client& admin, const std::string& group,
@@ -93,8 +112,7 @@ result<void> check_offsets_are_separable(admin_client& admin, const std::string&
   if (!commits)
     return fail(std::move(commits));
   for (const auto& [input, position] : *commits) {
-    const auto mark = worker::parse_input_mark(position.metadata).changelog;
-    if (mark && mark->end > offset{0} && std::ranges::contains(topics, input.topic))
+    if (refers_to_state(position) && std::ranges::contains(topics, input.topic))
       return fail(errc::invalid_request, "the state of actor '" + group + "' would get the records of topic '"
                                              + input.topic + "' twice without these offsets: use `troupe actor reset "
                                              + group + "`, or move them with `troupe group reset-offsets`");
@@ -134,6 +152,13 @@ result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_re
   if (!committed)
     return fail(std::move(committed));
   plan.before = std::move(*committed);
+  if (plan.exists && !plan.is_share) {
+    auto commits = fetch_group_commits(admin, plan.group, false);
+    if (!commits)
+      return fail(std::move(commits));
+    plan.has_state = std::ranges::any_of(std::views::values(*commits), refers_to_state)
+                     && worker::may_store_by_key(read_traits(admin, plan.group));
+  }
   const auto* exact = std::get_if<admin_client::topic_offsets>(&request.target);
   auto given = exact != nullptr ? *exact : plan.before;
   auto names = request.topics;

@@ -39,7 +39,10 @@ struct offset_reset_plan {
   bool is_share = false;
   admin_client::topic_offsets before{}; ///< has each partition of `after`, if only with no_offset
   admin_client::topic_offsets after{};
+  bool has_state = false; ///< the group is an actor's, and its commits refer to state
 
+  /// The records that an actor's state has had, and would get again.
+  std::int64_t repeats_in_state() const;
   discard_list discards() const;
   result<void> apply(admin_client& admin, bool is_dry_run) const;
 };

@@ -93,8 +93,11 @@ int reset_group(const group_arguments& arguments, const operations::offset_reset
     return all;
   };
   const auto prompt = arguments.prompt();
-  if (!(is_beyond ? prompt.allows_risk(to, "skips all records", discards(), client, discards)
-                  : prompt.allows(to, discards, &client)))
+  const std::string_view risk = is_beyond                      ? "skips all records"
+                                : plan->repeats_in_state() > 0 ? "counts records twice"
+                                                               : "";
+  if (!(risk.empty() ? prompt.allows(to, discards, &client)
+                     : prompt.allows_risk(to, risk, discards(), client, discards)))
     return exit_failed;
   if (auto same = subjects.check_unchanged(); !same)
     return report(to, same.error());

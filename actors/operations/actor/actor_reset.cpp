@@ -13,14 +13,47 @@ namespace troupe::operations {
 
 namespace {
 
+/// Another reset may have finished while this one was stalled, and the actor may have built new state since. The late
+/// commit would then count inputs twice. Marking it with the deleted changelog makes the actor wait for a reset.
+result<void> check_reset_is_not_overtaken(admin_client& admin, const actor_reset& plan) {
+  auto ends = admin.list_offsets(plan.changelog->name, admin_client::latest, true);
+  auto commits = ends.and_then([&](const auto&) { return fetch_group_commits(admin, plan.name, false); });
+  if (!commits)
+    return fail(std::move(commits));
+  const auto has_records = std::ranges::any_of(*ends, [](const auto& one) { return one.second > offset{0}; });
+  auto own_commits = *commits;
+  for (const auto role : plan.emptied_roles) // this reset has committed nothing for those
+    std::erase_if(own_commits,
+                  [&](const auto& one) { return one.first.topic == metadata::owned_topic(plan.name, role); });
+  const auto has_run_since = std::ranges::any_of(
+      own_commits, [](const auto& one) { return worker::parse_input_mark(one.second.metadata).changelog.has_value(); });
+  if (!has_records || has_run_since)
+    return {};
+  const worker::changelog_mark deleted{plan.topic_ids.at(metadata::topic_role::changelog), offset{1}};
+  for (auto& [input, position] : *commits)
+    position.metadata = worker::with_changelog(position.metadata, deleted);
+  return store_group_commits(admin, plan.name, *commits).and_then([]() -> result<void> {
+    return fail(errc::busy, "another reset has finished meanwhile, so the state does not match the new offsets; the "
+                            "actor waits until you run the command again");
+  });
+}
+
 /// A source has its commit on the changelog. Without one, a node that saw the old changelog would report a loss.
-result<void> create_changelog_again(admin_client& admin, const actor_reset& plan, bool is_source) {
-  auto created = create_owned_topic(admin, plan.name, metadata::topic_role::changelog, *plan.changelog);
-  if (!created && created.error() != errc::topic_already_exists)
-    return fail(created.error().code, "state and offsets are reset, but topic '" + plan.changelog->name
-                                          + "' was not created again with its settings: " + created.error().detail);
+result<void> commit_empty_changelog(admin_client& admin, const actor_reset& plan, bool is_source) {
   return is_source ? admin.commit_offsets(plan.name, {{plan.changelog->name, {{partition_id{0}, offset{0}}}}})
                    : result<void>{};
+}
+
+result<void> create_changelog_again(admin_client& admin, const actor_reset& plan, bool is_source) {
+  auto created = create_owned_topic(admin, plan.name, metadata::topic_role::changelog, *plan.changelog);
+  if (!created && created.error() == errc::topic_already_exists)
+    return check_reset_is_not_overtaken(admin, plan).and_then([&] {
+      return commit_empty_changelog(admin, plan, is_source);
+    });
+  if (!created)
+    return fail(created.error().code, "state and offsets are reset, but topic '" + plan.changelog->name
+                                          + "' was not created again with its settings: " + created.error().detail);
+  return commit_empty_changelog(admin, plan, is_source);
 }
 
 /// One commit also passes the dead letters, whose records are read again. A reset needs no permission for their topic.

@@ -1,7 +1,11 @@
 """An actor with state runs only on offsets that match that state, or that an operator has chosen"""
 
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+from fault_proxy import Proxy
 from linked import Link, single_node
-from report import Cases, check_contains, check_equal, main
+from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("actor-offsets")
 TOPOLOGY = """
@@ -58,12 +62,48 @@ def the_offsets_that_belong_to_state_are_not_deleted_alone():
 
 
 @cases.case
-def a_reset_of_the_offsets_repeats_each_input_once():
+def a_reset_of_the_offsets_asks_and_then_repeats_each_input_once():
     with started() as broker:
         pause_after_one_order(broker)
-        broker.run("group", "reset-offsets", "totals", "--to", "beginning", "--yes")
+        rewind = ["group", "reset-offsets", "totals", "--to", "beginning"]
+        check_contains(broker.refused(*rewind), "a second time", "troupe actor reset totals", "--yes")
+        broker.run(*rewind, "--yes")
         broker.run("actor", "resume", "totals")
         check_equal(order(broker), 3, "the count")
+
+
+@cases.case
+def the_late_commit_of_an_overtaken_reset_counts_nothing_twice():
+    delete_topics, offset_commit = 20, 8
+    apis, is_held, may_go_on = set(), threading.Event(), threading.Event()
+
+    def hold_commit_after_deletion(request):
+        apis.add(api := int.from_bytes(request[4:6]))
+        if api == offset_commit and delete_topics in apis and not is_held.is_set():
+            is_held.set()
+            may_go_on.wait(60)
+        return False
+
+    broker = started()
+    with Proxy(broker.port) as proxy, ThreadPoolExecutor() as pool:
+        argv = broker.argv()
+        argv[argv.index(broker.address)] += f",advertised=127.0.0.1:{proxy.port}"
+        broker.argv = lambda: argv
+        with broker:
+            apply(broker)
+            check_equal(order(broker), 1, "the first count")
+            proxy.drops = hold_commit_after_deletion
+            stalled = pool.submit(broker.refused, "actor", "reset", "totals", "--yes", deadline_s=90)
+            check(is_held.wait(60), "the first reset does not commit")
+            broker.run("actor", "reset", "totals", "--yes")
+            check_equal(order(broker), 2, "the count after the second reset")
+            broker.run("actor", "pause", "totals")
+            may_go_on.set()
+            check_contains(stalled.result(), "another reset has finished")
+            broker.run("actor", "resume", "totals")
+            check_contains(broker.refused("actor", "wait", deadline_s=90), "troupe actor reset")
+            broker.run("actor", "reset", "totals", "--yes")
+            check_equal(order(broker), 3, "the count after the third reset")
 
 
 @cases.case
