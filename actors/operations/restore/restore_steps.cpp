@@ -106,6 +106,8 @@ public:
     if (!succeeds("the actors are not restored", waiting.transform([](const auto&) {})))
       return {};
     auto unfinished = unfinished_topics(plan_, *restored, topics, failed_groups);
+    for (const auto& topic : outcome.postponed_topics)
+      unfinished.insert(metadata::held_topic_entry(topic));
     for (const auto& actor : *waiting)
       unfinished.insert(metadata::held_actor_entry(actor));
     if (succeeds("cannot record the end of the restore", holding_.end(unfinished)))
@@ -158,6 +160,8 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
       if (admin_requests::is_unavailable(created.error())
           || (metadata::traits_of(topic.name).is_backed_up_first && !plan.choices.is_without_schemas))
         return std::nullopt;
+      if (created.error() != errc::in_use && created.error() != errc::topic_already_exists)
+        outcome.postponed_topics.insert(topic.name);
     } else if (topic.is_restored()) {
       names.insert(topic.name);
       if (*created)

@@ -21,6 +21,8 @@ struct restore_outcome {
   std::vector<std::string> problems{};
   bool lacks_records = false; ///< that the store lists
   std::set<std::string> created_topics{};
+  /// Their creation has failed, but a later run can still do it, unless a producer writes to them first.
+  std::set<std::string> postponed_topics{};
   bool is_unfinished = false; ///< the cluster may still hold topics or actors for it
 };
 

@@ -55,6 +55,8 @@ add_simulation_test(simulation_tiering/first-seeds --only --tiering --seeds 21-2
 add_simulation_test(simulation_restores/seeds --only --live-restore --seeds 1-12 --seconds 2)
 # A tiered partition whose newest objects are missing, and whose earlier backup is whole.
 add_simulation_test(simulation_restores/earlier-backup --seeds 113591967846 --seconds 20)
+# The only broker is fenced while a restore creates a topic, for which a producer waits.
+add_simulation_test(simulation_restores/postponed-topic --seeds 908694728518 --seconds 20)
 foreach(feature caching queues tiering transactions)
   add_simulation_test(simulation_${feature}/seeds --only --${feature} --seeds 1-20 --seconds 30)
   troupe_slow(simulation_${feature}/seeds)
