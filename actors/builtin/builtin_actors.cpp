@@ -35,7 +35,9 @@ struct builtin_type {
 };
 
 handler_type file_source_type(const node_permissions& node) {
-  auto type = handler_type::from([allowed = node.directories] { return builtin::file_source{allowed}; });
+  auto type = handler_type::from([name = node.name, allowed = node.directories] {
+    return builtin::file_source{name, allowed};
+  });
   return type.with_traits([](handler_traits& traits, const auto&) {
     traits.reads_files = true;
     traits.ignores_event_time = true;

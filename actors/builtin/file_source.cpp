@@ -2,6 +2,7 @@
 
 #include "actors/builtin/log_follower.hpp"
 #include "actors/builtin/log_names.hpp"
+#include "actors/builtin/node_positions.hpp"
 #include "actors/builtin/option_reader.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema_client/legacy_text.hpp"
@@ -9,9 +10,6 @@
 namespace troupe::builtin {
 
 namespace {
-
-/// By the log's name and not by its path, which has many spellings; a position also has a checksum.
-auto& log_positions(context& in) { return in.store<std::string, std::string>("files"); }
 
 /// The key "path" has the options.path whose existing files have been skipped. That must happen only once, even if no
 /// file has a position, or a restart would skip the files that have appeared meanwhile. The key "exclusions"
@@ -102,8 +100,6 @@ void file_source::start(context& in) {
   for (std::error_code ignored; !allowed_.empty() && has_wildcard(top.parent_path().string())
                                 && !is_directory(allowed_.front() / top.parent_path(), ignored);)
     top = top.parent_path();
-  std::map<std::string, std::string> positions;
-  log_positions(in).for_each([&](const std::string& name, const std::string& text) { positions[name] = text; });
   follow_options options{.starts_record = options_.starts_record,
                          .warn = [in](const std::string& text) { in.warn(text); },
                          .on_progress = [in]() mutable { in.renew(); },
@@ -114,6 +110,8 @@ void file_source::start(context& in) {
                          .former_exclusions = former_exclusions(in)};
   is_skipping_ = options.skip_before_ns.has_value();
   const auto pattern = top == path ? path.filename() : top.filename() / path.lexically_relative(top);
+  const auto positions =
+      take_positions(in, node_, log_listing{{allowed_, top}, pattern.string(), {.allowed = allowed_}});
   follower_ =
       std::make_shared<log_follower>(log_listing{{allowed_, top}, pattern.string(), std::move(options)}, positions);
   poll(in);

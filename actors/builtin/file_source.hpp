@@ -29,7 +29,8 @@ struct file_source_options {
 class file_source {
 public:
   /// `allowed` are the node's file_directories.
-  explicit file_source(std::vector<std::string> allowed) : allowed_(std::move(allowed)) {}
+  file_source(std::string node, std::vector<std::string> allowed)
+      : node_(std::move(node)), allowed_(std::move(allowed)) {}
 
   void start(context& in);
 
@@ -39,6 +40,7 @@ private:
   std::optional<std::vector<std::string>> former_exclusions(context& in) const;
   void poll(context& in);
 
+  std::string node_;
   std::vector<std::string> allowed_;
   file_source_options options_;
   std::shared_ptr<log_follower> follower_;

@@ -7,7 +7,8 @@ import time
 
 import node
 import process
-from report import Cases, check_contains, check_equal, main
+from cluster import Cluster
+from report import Cases, check_contains, check_equal, expect, main
 
 cases = Cases("choice of files")
 READER = """
@@ -72,6 +73,26 @@ def existing_lines_are_skipped_once():
         ):
             (broker.folder / "wrong.toml").write_text(READER.format("wrong", options))
             check_contains(broker.run("apply", broker.folder / "wrong.toml", code=2).err, error)
+
+
+@cases.case
+def a_source_that_returns_to_a_node_sends_no_line_twice():
+    for is_shared in (False, True):
+        cluster = Cluster(process.workdir("moving"), nodes=2)
+        logs = {one.name: cluster.folder / ("logs" if is_shared else f"logs-{one.name}") for one in cluster.members}
+        for one in cluster.members:
+            logs[one.name].mkdir(exist_ok=True)
+            one.lines = [f'file_directories = "{logs[one.name]}"']
+        cluster.write()
+        written = []
+        with cluster:
+            for name in ("n1", "n2", "n1", "n2"):
+                (cluster.folder / "logs.toml").write_text(READER.format("app", 'path = "app.log"') + f'nodes = ["{name}"]')
+                cluster.run("apply", cluster.folder / "logs.toml", "--yes", deadline_s=90)
+                expect(lambda: cluster.command("actor", "list")[0]["nodes"], [name], "the node of the actor")  # noqa: B023
+                written.append(f"{name} {len(written)}")
+                append(logs[name] / "app.log", written[-1] + "\n")
+                check_equal(values(cluster, "app"), sorted(written), "the lines")
 
 
 @cases.case
