@@ -130,7 +130,10 @@ std::string quoted_without(const std::vector<std::string>& secrets, std::string_
     for (auto at = text.find(secret); at < quoted.size(); at = text.find(secret, at + 1))
       std::fill_n(quoted.data() + at, std::min(secret.size(), quoted.size() - at), '*');
   };
-  for (const auto& secret : secrets) {
+  auto spellings = secrets;
+  for (const auto& secret : secrets) // a service decodes what is in a URL
+    spellings.push_back(security::percent_decoded(secret));
+  for (const auto& secret : spellings) {
     hide(secret);
     re2::StringPiece unread{text.data(), text.size()};
     const RE2 escaped{"(" + escaped_secret_pattern(secret) + ")", RE2::Latin1};

@@ -209,6 +209,12 @@ std::string percent_encoded(std::string_view text, std::string_view kept) {
   return encoded;
 }
 
+std::string percent_decoded(const std::string& text) {
+  int size = 0;
+  const curl_text decoded{curl_easy_unescape(nullptr, text.c_str(), static_cast<int>(text.size()), &size)};
+  return {decoded.get(), static_cast<std::size_t>(size)};
+}
+
 result<split_url> split_login(const std::string& url) {
   parsed_url parsed{curl_url()};
   if (auto code = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), CURLU_NON_SUPPORT_SCHEME); code != CURLUE_OK)

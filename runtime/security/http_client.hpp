@@ -47,6 +47,8 @@ bool may_redirect(const std::string& from, const std::string& to);
 std::optional<std::string> path_of_url(std::string_view url);
 /// Keeps ASCII letters, digits and the characters of `kept`.
 std::string percent_encoded(std::string_view text, std::string_view kept = "-_.~");
+/// A malformed escape stays as it is.
+std::string percent_decoded(const std::string& text);
 
 struct split_url {
   std::string base; ///< without the login and without a trailing '/'

@@ -33,6 +33,14 @@ def an_escaped_secret_is_hidden():
 
 
 @cases.case
+def a_secret_that_the_service_has_decoded_is_hidden():
+    with Service(lambda request: (401, {}, "<ab/cd+e=>")) as service, new_node(allowed_urls=service.url) as site:
+        apply(site, actor("a", "http", f"url = '{service.url}/?key=ab%2Fcd%2Be%3D'"))
+        site.produce("in", ["1"])
+        await_error(site, "a", "status 401: <********>")
+
+
+@cases.case
 def mounted_secrets_can_change_and_are_never_shown():
     def respond(request):
         key = request.headers["X-Api-Key"]
