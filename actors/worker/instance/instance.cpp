@@ -3,6 +3,7 @@
 #include "actors/client/consumer_rest.hpp"
 #include "actors/client/producer_actor.hpp"
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/any_thread/input_progress.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/any_thread/topic_references.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
@@ -176,11 +177,24 @@ private:
     ask<client::committed_fetched>(settings_.member, client::fetch_committed{settings_.partitions},
                                    [this](auto& found) {
                                      if (!failed("fetch the committed offsets", found.what))
-                                       on_commit_fetched(std::move(found.offsets));
+                                       fetch_other_commits(std::move(found.offsets));
                                    });
   }
 
-  void on_commit_fetched(client::offset_map found) {
+  /// They show whether a partition without a commit is newer than the actor's first read.
+  void fetch_other_commits(client::offset_map own) {
+    const auto may_be_new = [&](const auto& one) { return one.partition > partition_id{0} && !own.contains(one); };
+    if (actor_.gapless_topics().empty() || std::ranges::none_of(settings_.partitions, may_be_new))
+      return on_commit_fetched(own, own);
+    list_commits(self_, *actor_.cluster, actor_.definition.name, true, [this, own](const auto& group) {
+      if (group)
+        on_commit_fetched(own, *group);
+      else
+        failed("fetch the offsets of its other instances", group.error());
+    });
+  }
+
+  void on_commit_fetched(client::offset_map found, const client::offset_map& group) {
     const auto has_commit = !found.empty();
     if (!adopt_promoted_changelog(actor_, settings_.changelog, changelog_.partition, found))
       return fail_without_state("was not copied up to the same commit as the offsets");
@@ -188,6 +202,9 @@ private:
     const auto is_own = [](const auto& one) { return parse_input_mark(one.second.metadata).changelog.has_value(); };
     const auto has_all_offsets = found.size() == settings_.partitions.size() || std::ranges::any_of(found, is_own);
     offsets_.load(std::move(found), settings_.partitions, actor_.definition.incarnation);
+    for (const auto image = settings_.image(); const auto& topic : actor_.gapless_topics())
+      if (const auto* input = image ? image->find_topic(topic) : nullptr)
+        offsets_.note_partitions(topic, std::ssize(input->partitions), group);
     auto commit = offsets_.positions();
     for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
       intake_->partition(input).resume(commit.at(input));

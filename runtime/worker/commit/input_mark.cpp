@@ -37,6 +37,7 @@ void for_each_word(Mark& mark, Window& window, const Visit& word) {
   word("renamed", mark.renamed);
   word("repeats", mark.repeats_end);
   word("begins", mark.state_begins);
+  word("parts", mark.first_partitions);
   word("seen", mark.time.latest);
   word("leap", mark.time.leap);
   word("events", mark.time.has_record_events);

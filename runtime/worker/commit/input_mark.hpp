@@ -31,6 +31,9 @@ struct changelog_mark {
 struct input_mark {
   std::optional<changelog_mark> changelog{};
 
+  /// The partitions that its topic had when the instance first read it. Any other has had no record before that.
+  std::int64_t first_partitions = 0;
+
   // Crashes; see crash_tracker.hpp. The same for all inputs of an instance.
   std::int64_t starts = 0; ///< in a row, none of which caught up, lasted or ended in order
   std::int64_t faults = 0; ///< fatal signals outside a record: in a timer, start() or flush()

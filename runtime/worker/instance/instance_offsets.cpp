@@ -14,6 +14,17 @@ void instance_offsets::load(client::offset_map committed, const client::partitio
   }
 }
 
+void instance_offsets::note_partitions(const std::string& topic, std::int64_t count, const client::offset_map& group) {
+  for (const auto& [input, position] : group)
+    if (const auto first = input.topic == topic ? parse_input_mark(position.metadata).first_partitions : 0; first > 0)
+      count = std::min(count, first);
+  for (auto& [input, mark] : marks_)
+    if (input.topic == topic) {
+      mark.first_partitions = count;
+      mark.unread &= input.partition.value() < count;
+    }
+}
+
 std::optional<std::pair<partition_id, offset>> instance_offsets::pending_repeats() const {
   for (const auto& [input, mark] : marks_)
     if (mark.repeats_end > 0)
@@ -75,6 +86,7 @@ input_mark instance_offsets::mark(const client::named_partition& input, const cr
   mark.time = own.time;
   mark.repeats_end = own.repeats_end;
   mark.state_begins = own.state_begins;
+  mark.first_partitions = own.first_partitions;
   mark.failed_asks = own.failed_asks;
   mark.incarnations = own.incarnations;
   mark.answered = own.answered > next.value() ? own.answered : 0;

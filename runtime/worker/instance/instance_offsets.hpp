@@ -17,6 +17,9 @@ public:
   /// A partition without a commit gets a placeholder. `incarnation` is that of the actor's definition.
   void load(client::offset_map committed, const client::partition_set& partitions,
             std::int64_t incarnation = unrecorded_incarnation);
+  /// After load(). The topic has `count` partitions, and `group` has the commits of the actor's other instances too. In
+  /// a partition that was added after the actor's first read, it must not miss a record, so that gets no placeholder.
+  void note_partitions(const std::string& topic, std::int64_t count, const client::offset_map& group);
   const client::offset_map& positions() const noexcept { return positions_; }
   /// Whether its offset is a placeholder.
   bool is_unread(const client::named_partition& input) const { return marks_.at(input).unread; }

@@ -331,6 +331,22 @@ CAF_TEST(an actor stops at a gap until it is skipped) {
   }
 }
 
+CAF_TEST(an actor stops at a gap in a partition that was added during its pause) {
+  shop cluster;
+  cluster.write("in", numbered(1));
+  cluster.place();
+  CAF_REQUIRE(cluster.commits(1));
+  pause(cluster);
+  CAF_REQUIRE(cluster.admin.create_partitions({{"in", 2}}));
+  producer writer{cluster.client()};
+  for (const auto* value : {"lost", "lost", "kept"})
+    writer.send("in", {.key = "x", .value = value, .partition = 1});
+  CAF_REQUIRE(writer.flush());
+  CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{1}, offset{2}}}));
+  cluster.place([](auto& actor) { actor.paused = false; });
+  CAF_CHECK(cluster.reports("offsets 0 to 1 were deleted unread"));
+}
+
 CAF_TEST(a job ends at a gap and continues after a skip) {
   shop cluster;
   cluster.write("in", numbered(1));
