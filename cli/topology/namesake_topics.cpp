@@ -6,7 +6,6 @@
 #include "runtime/topology/builtin_plan.hpp"
 
 #include <algorithm>
-#include <ranges>
 
 namespace troupe::command {
 
@@ -38,23 +37,6 @@ result<bool> reads_all_sources(admin_client& admin, const metadata::actor_defini
   });
 }
 
-/// Whether the former actor has forwarded records that wait, and its offsets are not for just the new one's inputs.
-result<bool> has_foreign_forwards(admin_client& admin, const metadata::actor_definition& actor) {
-  const auto forwards = metadata::repartition_topic(actor.name);
-  auto commits = admin.committed_offsets(actor.name);
-  if (!commits)
-    return fail(std::move(commits));
-  std::set<std::string> former_inputs{std::from_range, std::views::keys(*commits)};
-  former_inputs.erase(actor.dead_letter_topic);
-  for (const auto role : metadata::topic_roles)
-    former_inputs.erase(metadata::owned_topic(actor.name, role));
-  if (former_inputs == std::set<std::string>{std::from_range, actor.inputs})
-    return false;
-  return admin.list_offsets(forwards, admin_client::latest).transform([&](const auto& ends) {
-    return std::ranges::any_of(ends, [&](const auto& end) { return end.second > (*commits)[forwards][end.first]; });
-  });
-}
-
 result<bool> would_get_foreign_records(admin_client& admin, const metadata::actor_definition& actor,
                                        metadata::topic_role role, bool has_offsets) {
   return inherits_records(admin, actor, role).and_then([&](bool inherits) -> result<bool> {
@@ -64,8 +46,6 @@ result<bool> would_get_foreign_records(admin_client& admin, const metadata::acto
     auto continues = has_offsets ? true : inherits_records(admin, actor, metadata::topic_role::changelog);
     if (!continues || !*continues)
       return continues.transform(std::logical_not<>{});
-    if (role == metadata::topic_role::repartition)
-      return has_offsets ? has_foreign_forwards(admin, actor) : false;
     return reads_all_sources(admin, actor, metadata::owned_topic(actor.name, role)).transform(std::logical_not<>{});
   });
 }

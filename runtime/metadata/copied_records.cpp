@@ -30,6 +30,9 @@ bool add_sources(const metadata_image& image, const auto& inputs, config_overrid
 
 void follow_uploads_of_sources(const metadata_image& image, config_overrides& configs) {
   constexpr std::string_view key = "remote.log.copy.disable";
+  if (const auto role = role_of_owner(value_or_empty(configs, owner_key));
+      role == topic_role::changelog || role == topic_role::repartition) // a restore of the actor needs them
+    return;
   if (std::ranges::any_of(split_list(value_or_empty(configs, copied_from_key)), [&](std::string_view name) {
         const auto* original = image.find_topic(name);
         return original != nullptr && to_flag(value_or_empty(original->configs, key));
@@ -39,13 +42,9 @@ void follow_uploads_of_sources(const metadata_image& image, config_overrides& co
 
 } // namespace
 
-std::optional<std::vector<std::string_view>> inputs_copied_into(const metadata_image& image,
-                                                                const config_overrides& configs) {
+std::vector<std::string_view> inputs_copied_into(const metadata_image& image, const config_overrides& configs) {
   const auto owner = value_or_empty(configs, owner_key);
   const std::string name{owner.substr(0, owner.find('/'))};
-  if (!owner.starts_with(owner_value(name, topic_role::failed))
-      && !owner.starts_with(owner_value(name, topic_role::replay)))
-    return std::nullopt;
   const auto* actor = is_current_owner(owner) ? image.actors().find(name) : nullptr;
   return split_list(actor == nullptr ? "" : value_or_empty(*actor, "inputs"));
 }
@@ -61,16 +60,15 @@ std::vector<std::string_view> originals_of(const metadata_image& image, const to
 }
 
 config_overrides with_originals(const metadata_image& image, config_overrides configs) {
-  if (const auto inputs = inputs_copied_into(image, configs);
-      inputs && value_or_empty(configs, copied_from_key).empty())
-    add_sources(image, *inputs, configs);
+  if (value_or_empty(configs, copied_from_key).empty())
+    add_sources(image, inputs_copied_into(image, configs), configs);
   follow_uploads_of_sources(image, configs);
   return configs;
 }
 
 std::vector<record> originals_records(const metadata_image& image, const actor_definition& actor) {
   std::vector<record> records;
-  for (const auto role : {topic_role::failed, topic_role::replay}) {
+  for (const auto role : topic_roles) {
     const auto* copies = image.find_topic(owned_topic(actor.name, role));
     if (copies == nullptr || !is_owned(*copies) || copies->is_mirror())
       continue;

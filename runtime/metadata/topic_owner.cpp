@@ -34,6 +34,14 @@ std::string retired_owner_value(std::string_view actor, topic_role role) {
   return owner_value(actor, role).append(retired_owner_suffix);
 }
 
+std::optional<topic_role> role_of_owner(std::string_view value) {
+  const auto actor = value.substr(0, value.find('/'));
+  for (const auto role : topic_roles)
+    if (value.starts_with(owner_value(actor, role)))
+      return role;
+  return std::nullopt;
+}
+
 bool is_current_owner(std::string_view value) { return !value.empty() && !value.ends_with(retired_owner_suffix); }
 
 bool is_owned(const topic& which) {

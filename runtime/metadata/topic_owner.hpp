@@ -30,6 +30,8 @@ std::string owner_value(std::string_view actor, topic_role role);
 /// For a topic that a renamed actor has left behind. It can be pruned, but is not that of a later actor of the name.
 std::string retired_owner_value(std::string_view actor, topic_role role);
 
+/// Nothing if this value of owner_key is empty.
+std::optional<topic_role> role_of_owner(std::string_view value);
 /// Whether this value of owner_key, which may be empty, gives the topic to the actor that has the name now.
 bool is_current_owner(std::string_view value);
 bool is_owned(const topic& which);

@@ -97,6 +97,13 @@ bool authorizer::allows(const security_image& image, const principal& client, ac
   return verdict.has_acls ? verdict.allowed && !verdict.denied : allow_if_no_acl_;
 }
 
+bool authorizer::allows_by_name(const security_image& image, const principal& client, acl_operation operation,
+                                acl_resource resource, std::string_view name) {
+  acl_verdict verdict{client, operation};
+  verdict.add(image.acls().find(std::tuple{resource, acl_pattern::literal, name}));
+  return verdict.allowed && !verdict.denied;
+}
+
 bool authorizer::has_administrator(const security_image& image) const {
   auto may_alter = [&](const principal& client) {
     return allows(image, client, acl_operation::alter, acl_resource::cluster, {});

@@ -25,6 +25,9 @@ public:
   /// Whether the operation is allowed on at least one resource of the type. Linear in the number of ACLs.
   bool allows_some(const metadata::security_image& image, const principal& client, acl_operation operation,
                    acl_resource resource) const;
+  /// Whether an ACL for just this resource allows it. A deny of a prefix or of `*` does not count.
+  static bool allows_by_name(const metadata::security_image& image, const principal& client, acl_operation operation,
+                             acl_resource resource, std::string_view name);
 
   /// Whether any principal may alter the cluster, and so its ACLs.
   bool has_administrator(const metadata::security_image& image) const;

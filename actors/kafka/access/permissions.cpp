@@ -13,12 +13,11 @@ namespace troupe::kafka {
 
 namespace {
 
-/// An actor must go on reading its replays after it has lost the ACL of a former input.
-bool is_replay_topic_of_client(const session_environment& session, const metadata::metadata_image& image,
-                               std::string_view topic) {
-  const auto name = topic.substr(0, topic.rfind('-'));
-  const auto* actor = image.actors().find(std::string{name});
-  if (actor == nullptr || topic != metadata::owned_topic(name, metadata::topic_role::replay))
+/// An actor must go on reading its own topics after it has lost the ACL of a former input.
+bool is_topic_of_client(const session_environment& session, const metadata::metadata_image& image,
+                        std::string_view topic) {
+  const auto* actor = image.actors().find(std::string{topic.substr(0, topic.rfind('-'))});
+  if (actor == nullptr)
     return false;
   const auto stated = metadata::value_or_empty(*actor, "principal");
   const auto native = metadata::value_or_empty(session.options->defaults.node().built_in, "native.principal");
@@ -46,22 +45,29 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
     const auto* topic = image_->find_topic(name);
     if (const auto is_allowed = allows(name); !is_allowed || topic == nullptr)
       return is_allowed;
-    const auto inputs = metadata::inputs_copied_into(*image_, topic->configs);
-    const security::authorizer only_acls{{}, false};
-    if (inputs && only_acls.allows(image_->security(), environment_->principal, operation, resource, name))
-      return true;
-    if (operation == acl_operation::read && !std::ranges::all_of(metadata::originals_of(*image_, *topic), allows)
-        && !(inputs && is_replay_topic_of_client(*environment_, *image_, name)))
+    using enum metadata::topic_role;
+    const auto role = metadata::role_of_owner(metadata::value_or_empty(topic->configs, metadata::owner_key));
+    const auto& acls = image_->security();
+    const auto& client = environment_->principal;
+    const auto has_acl = security::authorizer{{}, false}.allows(acls, client, operation, resource, name);
+    // An ACL for a prefix or for `*` may be older than the actor's letters and replays, and not be meant for them.
+    const auto is_state = role == changelog || role == repartition;
+    const auto is_granted =
+        is_state ? has_acl : role && security::authorizer::allows_by_name(acls, client, operation, resource, name);
+    if (operation == acl_operation::read && !is_granted
+        && !std::ranges::all_of(metadata::originals_of(*image_, *topic), allows)
+        && !(role && role != failed && is_topic_of_client(*environment_, *image_, name)))
       return false;
-    if (!inputs)
+    if (has_acl || is_state || !role)
       return true;
+    const auto inputs = metadata::inputs_copied_into(*image_, topic->configs);
     // No ACL applies to it. A source and a cluster::run() must still be able to write their letters.
-    if (inputs->empty())
+    if (inputs.empty())
       return operation == acl_operation::write || authorize(acl_operation::alter, acl_resource::cluster, {}, request);
     // The actor itself writes NAME-failed, and may only read its inputs.
-    const auto needed = name.ends_with(role_name(metadata::topic_role::failed)) ? acl_operation::read : operation;
-    return std::ranges::all_of(*inputs, [&](std::string_view input) {
-      return node->authorize(image_->security(), environment_->principal, needed, resource, input, request);
+    const auto needed = role == failed ? acl_operation::read : operation;
+    return std::ranges::all_of(inputs, [&](std::string_view input) {
+      return node->authorize(acls, client, needed, resource, input, request);
     });
   };
   auto& grants = operation == acl_operation::read ? environment_->readable : environment_->writable;

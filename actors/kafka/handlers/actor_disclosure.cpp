@@ -26,10 +26,12 @@ bool may_read_records_of(const permissions& client, const std::string& name) {
   if (topics.empty() && !may_define_actors(client)) // it may write to any topic
     return false;
   topics.insert(topics.end(), actor->tables.begin(), actor->tables.end());
-  // A replayed letter may be of a former input.
-  if (const auto* replays = client.image().find_topic(metadata::owned_topic(name, metadata::topic_role::replay)))
-    for (const auto original : metadata::originals_of(client.image(), *replays))
-      topics.emplace_back(original);
+  // Its state, its open calls and its replayed letters may be of a former input.
+  for (const auto role :
+       {metadata::topic_role::changelog, metadata::topic_role::repartition, metadata::topic_role::replay})
+    if (const auto* copies = client.image().find_topic(metadata::owned_topic(name, role)))
+      for (const auto original : metadata::originals_of(client.image(), *copies))
+        topics.emplace_back(original);
   return std::ranges::all_of(
       topics, [&](const std::string& topic) { return client.has(acl_operation::read, acl_resource::topic, topic); });
 }

@@ -7,6 +7,7 @@
 #include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::operations {
@@ -84,6 +85,7 @@ result<void> empty_topic(admin_client& admin, const actor_reset& plan, metadata:
     return {};
   if (plan.changelog)
     settings->partitions = plan.changelog->partitions;
+  settings->configs.erase(std::string{metadata::copied_from_key});
   (void)create_owned_topic(admin, plan.name, role, *settings); // else the actor says what it lacks
   return {};
 }
@@ -119,6 +121,7 @@ result<void> plan_topic_reset(admin_client& admin, const metadata::actor_definit
   }
   return admin_requests::settings_of_topic(admin, *standing->topic).transform([&](admin_client::new_topic copy) {
     copy.partitions = instances.value_or(copy.partitions);
+    copy.configs.erase(std::string{metadata::copied_from_key}); // nothing of its former inputs is left
     plan.changelog = std::move(copy);
   });
 }

@@ -116,7 +116,7 @@ constexpr topic_row topic_table[] = {
            "How confluent.value.schema.validation names the subject: after the topic, the record's type, or both."),
      "", set_subject_strategy<&topic_options::value_subject_strategy>},
     {.is = words(copied_from_key, list, "", "", full,
-                 "The topics that its failed jobs, dead letters or replays come from. Their ACLs protect these copies "
+                 "The topics that Troupe has copied its records or state from. Their ACLs protect these copies "
                  "too. Troupe sets it."),
      .since = metadata_level::failed_jobs_topics},
     {number("delete.retention.ms", int64, "86400000", 0, any64, full,

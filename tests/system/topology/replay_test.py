@@ -237,6 +237,50 @@ def a_replayed_letter_displaces_no_waiting_record_of_a_delay(broker):
 
 
 @cases.case
+def a_wide_acl_shows_no_copy_of_an_input_that_it_does_not_cover(_):
+    settings = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "allow_scripts": "true"}
+    settings |= {"group_initial_rebalance_delay_ms": 0, "super_users": "User:native"}
+    with node.Node(process.workdir("replay-wide"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as broker:
+        make_letters(broker, "pay", STATELESS)
+        check_replay(broker, "pay")
+        reader = ["acl", "add", "--user", "ANONYMOUS", "--operation", "read"]
+        broker.run(*reader, "--topic", "*")
+        broker.consume("pay-replay")
+        broker.run(*reader, "--deny", "--topic", "pay-in")
+        check_contains(broker.consume("pay-replay", code=1).err, "copied.from")
+        broker.run(*reader, "--topic", "pay-replay")
+        broker.consume("pay-replay")
+
+
+@cases.case
+def state_is_no_more_public_than_a_former_input(_):
+    settings = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "allow_scripts": "true"}
+    settings |= {"group_initial_rebalance_delay_ms": 0}
+    text = """
+        topic = [{name = "cards", partitions = 1}, {name = "visits", partitions = 1}]
+        [[actor]]
+        name = "profile"
+        type = "lua"
+        inputs = [%s]
+        options.script = "function handle(r, s) if s.card then error(s.card) end s.card = r.value.card end"
+        """
+    with node.Node(process.workdir("state-open"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as broker:
+        file = broker.folder / "profile.toml"
+        file.write_text(text % '"visits", "cards"')
+        broker.run("apply", file)
+        broker.produce("cards", ['ada|{"card":"4111-1111"}'], "-k", "|")
+        broker.run("actor", "wait", deadline_s=90)
+        file.write_text(text % '"visits"')
+        broker.run("apply", file, "--yes")
+        broker.produce("visits", ["ada|{}"], "-k", "|")
+        expect(lambda: "4111-1111" in broker.run("actor", "describe", "profile").out, True, "the whole error")
+        broker.run("acl", "add", "--user", "alice", "--operation", "all", "--topic", "cards")
+        shown = broker.run("actor", "describe", "profile").out
+        check("visits-0 offset 0" in shown and "4111-1111" not in shown, shown)
+        check_contains(broker.consume("profile-changelog", code=1).err, "copied.from")
+
+
+@cases.case
 def the_topics_of_copies_are_no_more_public_than_the_input(_):
     settings = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "allow_scripts": "true"}
     settings |= {"group_initial_rebalance_delay_ms": 0}
