@@ -144,9 +144,9 @@ result<void> handled_inputs::drop_waiting(admin_client& admin, const client::off
 }
 
 void handled_inputs::drop_retries() {
-  std::set<std::array<std::string, 3>> requests;
-  auto is_retry = [&requests](const input& one) {
-    std::array<std::string, 3> request{std::string{one.record.key.value_or(bytes{}).view()}};
+  std::set<std::array<std::string, 4>> requests;
+  auto is_retry = [&requests](const std::string& topic, const input& one) {
+    std::array<std::string, 4> request{std::string{one.record.key.value_or(bytes{}).view()}, "", "", topic};
     for (const auto& header : one.record.headers)
       if (header.key == idempotency_header || header.key == caller_header)
         request[header.key == idempotency_header ? 1 : 2] = header.value.value_or(bytes{}).view();
@@ -155,7 +155,7 @@ void handled_inputs::drop_retries() {
   for (auto& [partition, inputs] : found_) {
     std::vector<input> firsts;
     for (auto& one : inputs) {
-      if (is_retry(one))
+      if (is_retry(partition.topic, one))
         continue;
       std::erase_if(one.record.headers, [](const auto& header) { return header.key == idempotency_header; });
       firsts.push_back(std::move(one));

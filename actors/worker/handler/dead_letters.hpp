@@ -7,8 +7,8 @@ namespace troupe::worker {
 
 /// These run on the handler's thread. Without a dead-letter topic they only log a warning, and return false.
 bool give_up(call_state& state, const message& input, const failed_record& failure);
-/// Without a dead-letter topic, only an operator gives up a record that is no ask, or a row. So these two also use
-/// NAME-failed, and throw retry_later while that cannot be written.
+/// Nobody is told of a record that is no ask, or of a row. So these two also use NAME-failed, and throw retry_later
+/// while that cannot be written.
 bool skip_record(call_state& state, const message& input, const failed_record& failure);
 bool give_up(call_state& state, const due_row& due, const failed_record& failure);
 

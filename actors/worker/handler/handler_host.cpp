@@ -150,7 +150,7 @@ private:
               announce_crash(owner, {state.get(), from, input.offset(), report, true});
             },
             [state = settings_.state](const message& input) { return as_handled(*state, input); },
-            [state = settings_.state](const message& input) { return request_row_of(state->settings, input); }};
+            [state = settings_.state](const message& input) { return request_row_of(state->settings, input, input); }};
   }
 
   void run_or_refuse() {
@@ -428,9 +428,8 @@ private:
 
   void send_dead_letter(const message& input, const failed_record& failure) override {
     fail_ask(input, failure.error);
-    const auto is_skipped =
-        step_.request.dead_letters.contains(input.offset()) && !is_or_was_ask(state_, as_input(state_.settings, input));
-    const auto is_kept = is_skipped ? skip_record(state_, input, failure) : give_up(state_, input, failure);
+    const auto is_ask = is_or_was_ask(state_, as_input(state_.settings, input));
+    const auto is_kept = is_ask ? give_up(state_, input, failure) : skip_record(state_, input, failure);
     record_handled();
     step_.result.dead_lettered += is_kept ? 1U : 0U;
   }

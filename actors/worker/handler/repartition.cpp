@@ -111,6 +111,10 @@ void repartition(call_state& state, const message& input, const forwarding& how)
   const auto original = as_input(state.settings, input);
   auto moved = whole_copy(original);
   moved.key = how.key;
+  const auto idempotency_key = idempotency_key_under(state.settings, original, how.key);
+  for (auto& header : moved.headers)
+    if (header.key == idempotency_header)
+      header.value = idempotency_key;
   if (how.value) {
     moved.value = *how.value;
     std::erase_if(moved.headers, [](const auto& header) { return header.key == "__value_schema_id"; });

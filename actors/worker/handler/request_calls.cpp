@@ -207,9 +207,20 @@ bool is_or_was_ask(const call_state& state, const message& input) {
              && !settings.actors->input_of(header.substr(ask_id_bytes + 1)));
 }
 
-std::string request_row_of(const call_settings& settings, const message& input) {
-  const auto id = settings.has_stores ? input.header(idempotency_header) : std::nullopt;
-  return id && !id->empty() ? idempotent_request_key(input.key(), input.header(caller_header).value_or(""), *id) : "";
+std::string idempotency_key_under(const call_settings& settings, const message& input, std::string_view key) {
+  const auto id = input.header(idempotency_header).value_or("");
+  const auto is_rekeyed = !id.empty() && input.has_key() && input.key() != key;
+  return is_rekeyed && !may_return_to_0_9(settings) ? with_former_key(id, input.key()) : std::string{id};
+}
+
+std::string request_row_of(const call_settings& settings, const message& input, const message& stored) {
+  if (!settings.has_stores || input.header(idempotency_header).value_or("").empty())
+    return "";
+  auto id = idempotency_key_under(settings, stored, input.key());
+  if (const auto& inputs = settings.definition.inputs;
+      !inputs.empty() && input.topic() != inputs.front() && !may_return_to_0_9(settings))
+    id = with_input(id, input.topic());
+  return idempotent_request_key(input.key(), input.header(caller_header).value_or(""), id);
 }
 
 bool may_be_repeat(call_state& state, const std::string& row) {
@@ -244,7 +255,7 @@ request_kind admit_request(call_state& state, context& in) {
   }
   if (state.settings.actors && !state.settings.has_stores && input.header(idempotency_header))
     state.warn_once("it has no stores, so it handles a record with a repeated idempotency key again");
-  auto key = request_row_of(state.settings, input);
+  auto key = request_row_of(state.settings, input, *state.stored_record);
   if (key.empty())
     return request_kind::fresh;
   auto earlier = find_request(state.stores, key);
@@ -271,7 +282,8 @@ request_kind admit_request(call_state& state, context& in) {
 }
 
 std::string conflict_error(const message& input) {
-  const auto key = input.header(idempotency_header).value_or("").substr(0, idempotency_key_max_bytes);
+  const auto qualified = input.header(idempotency_header).value_or("");
+  const auto key = qualified.substr(0, std::min(qualified.find('\n'), idempotency_key_max_bytes));
   return "the idempotency key '" + printable(key) + "' was used with another value";
 }
 

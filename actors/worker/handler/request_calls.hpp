@@ -16,8 +16,10 @@ bool is_awaited(const call_state& state, const message& input);
 /// name.
 bool is_or_was_ask(const call_state& state, const message& input);
 
-/// The row for the record's idempotency key; empty: none.
-std::string request_row_of(const call_settings& settings, const message& input);
+/// The record's idempotency key once that record has `key`; empty: none.
+std::string idempotency_key_under(const call_settings& settings, const message& input, std::string_view key);
+/// The row for the record's idempotency key; empty: none. `stored` is that record as its topic has it.
+std::string request_row_of(const call_settings& settings, const message& input, const message& stored);
 /// Whether admit_request() may find an earlier request for that row.
 bool may_be_repeat(call_state& state, const std::string& row);
 

@@ -32,6 +32,16 @@ inline std::string_view caller_name(std::string_view principal) {
   return principal == "User:ANONYMOUS" ? std::string_view{} : principal;
 }
 
+/// An idempotency key counts only together with the key that its sender has given the record, so it is qualified with
+/// that when the actor computes another one.
+inline std::string with_former_key(std::string_view idempotency_key, std::string_view key) {
+  return std::string{idempotency_key}.append("\nkey ").append(key);
+}
+/// Likewise with its topic, unless that is the first input, to which asks and tells go.
+inline std::string with_input(std::string_view idempotency_key, std::string_view topic) {
+  return std::string{idempotency_key}.append("\ntopic ").append(topic);
+}
+
 /// `caller` is empty if the record names none.
 std::string idempotent_request_key(std::string_view key, std::string_view caller, std::string_view idempotency_key);
 /// The row that the same idempotency key has without a caller, as all had up to 0.9.0.
