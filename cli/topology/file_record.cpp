@@ -200,7 +200,8 @@ result<void> claim_abandoned_topics(admin_client& admin, const config::topology&
       arriving.insert(name);
     if (entry.renamed_from.empty())
       continue;
-    renamed.insert(entry.renamed_from);
+    if (arriving.contains(name)) // later, the retired topics of that name may be another actor's
+      renamed.insert(entry.renamed_from);
     if (!actual.actors.contains(name) && !ownership.has_other_file(declared_entry("actor", entry.renamed_from)))
       leaving.insert(entry.renamed_from);
   }

@@ -20,6 +20,7 @@
 #include "cli/topology/namesake_topics.hpp"
 #include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
+#include "cli/topology/waiting_copies.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"
@@ -304,6 +305,8 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
     return checked;
   if (scope != topology::plan_scope::everything)
     return {};
+  if (auto checked = review_waiting_copies(plan.admin, plan.desired, actual, planned); !checked)
+    return checked;
   config::append(made.warnings, std::move(review->notes));
   const auto is_resumed = [&](const metadata::actor_definition& actor) {
     const auto moves_it = [&](const auto& one) {

@@ -342,6 +342,17 @@ def the_state_that_another_files_actor_has_left_is_not_pruned():
 
 
 @cases.case
+def a_completed_rename_claims_no_later_topics_of_the_former_name():
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
+        renamed = counter("new", more='renamed_from = "old"')
+        for file, text in ("one.toml", counter("old")), ("one.toml", renamed), ("two.toml", counter("old", "pay")):
+            apply(broker, file, text, "--prune")
+            broker.run("actor", "wait")
+        broker.run("actor", "rename", "old", "other")
+        check_contains(apply(broker, "one.toml", renamed, "--prune").text, "No changes")
+
+
+@cases.case
 def an_interrupted_rename_is_continued():
     with secured(super_users="User:ANONYMOUS;User:native") as broker:
         apply(broker, "one.toml", counter("old"))

@@ -64,6 +64,64 @@ def a_skipped_record_is_kept_for_a_replay(broker):
 
 
 @cases.case
+def a_new_topic_for_letters_needs_confirmation_while_some_wait(broker):
+    apply_script(broker, "moved", "function handle(record) error('a bug') end")
+    broker.produce("moved-in", ["1"])
+    skip(broker, "moved")
+    expect(lambda: "moved-failed" in status(broker), True, "the warning of the letter")
+    file = broker.folder / "moved.toml"
+    file.write_text(file.read_text() + 'dead_letter_topic = "moved-out"')
+    check_contains(broker.run("apply", file, code=1).text, "dead letters that wait", "troupe actor replay moved")
+    broker.run("actor", "replay", "moved", "--skip")
+    broker.run("apply", file)
+
+
+@cases.case
+def an_input_with_fewer_partitions_is_refused_while_replays_wait(broker):
+    text = """
+        topic = [{name = "@-wide", partitions = 3}, {name = "@-thin", partitions = 1}, {name = "@-dead"}]
+        [[actor]]
+        name = "@"
+        type = "lua"
+        inputs = ["@-wide"]
+        dead_letter_topic = "@-dead"
+        options.script = "function handle(record) error('a bug') end"
+        """
+    file = apply(broker, "shrunk", text)
+    broker.produce("shrunk-wide", ["1"], "--partition", 2)
+    broker.run("actor", "wait", "shrunk", deadline_s=90)
+    broker.run("actor", "pause", "shrunk")
+    broker.run("actor", "replay", "shrunk", deadline_s=90)
+    file.write_text(file.read_text().replace('["shrunk-wide"]', '["shrunk-thin"]'))
+    check_contains(broker.run("apply", file, "--yes", code=None).text, "while records wait in shrunk-replay")
+    broker.run("actor", "resume", "shrunk")
+    broker.run("actor", "wait", "shrunk", deadline_s=90)
+    broker.run("apply", file, "--yes", deadline_s=90)
+
+
+@cases.case
+def an_idempotency_key_counts_with_its_topic_and_original_key_and_a_conflict_is_kept(broker):
+    def send(topic, key, cents):
+        value = json.dumps({"country": "DE", "cents": cents})
+        record = {"key": key, "value": value, "headers": [{"key": "troupe.idempotency-key", "value": "1"}]}
+        broker.produce(topic, [json.dumps(record)], "--input-format", "json")
+        broker.run("actor", "wait", "once", deadline_s=90)
+
+    text = """
+        topic = [{name = "@-web", partitions = 3}, {name = "@-shop", partitions = 3}]
+        actor = [{name = "@", type = "aggregate", inputs = ["@-web", "@-shop"], options = {by = "country", sum = "cents"}}]
+        """
+    apply(broker, "once", text)
+    for _ in range(2):
+        for topic in ("once-web", "once-shop"):
+            for key in "abcdef":
+                send(topic, key, 5)
+    send("once-web", "a", 7)
+    check_equal(broker.run("actor", "get", "once", "DE").json["sum"], {"cents": 60}, "the sum")
+    check_equal([json.loads(one)["cents"] for one in committed(broker, "once-failed")], [7], "the letters")
+
+
+@cases.case
 def a_skipped_timer_is_kept_for_a_replay(broker):
     script = "function handle(record, state) troupe.schedule('t', 1) end function expired(timer, state) BODY end"
     apply_script(broker, "timed", script.replace("BODY", "error('a bug')"))
