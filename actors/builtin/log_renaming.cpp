@@ -73,16 +73,12 @@ std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
   return stored_names;
 }
 
-bool has_stored_file(const log_listing& listing, const std::map<std::string, std::string>& positions) {
-  for (const auto& [log, text] : positions)
-    for (const auto& file : log_position::parse(text).files) {
-      auto names = listing.names_of(file.next.inode);
-      if (listing.files().contains(listing.file_of(log)))
-        names.push_back(listing.file_of(log));
-      if (std::ranges::any_of(names, [&](const std::string& name) { return has_content_of(listing, name, file); }))
-        return true;
-    }
-  return false;
+bool has_stored_file(const log_listing& listing, const std::string& log, const std::string& position) {
+  return std::ranges::any_of(log_position::parse(position).files, [&](const file_position& file) {
+    auto names = listing.names_of(file.next.inode);
+    names.append_range(listing.relatives_of(listing.file_of(log)));
+    return std::ranges::any_of(names, [&](const std::string& name) { return has_content_of(listing, name, file); });
+  });
 }
 
 } // namespace troupe::builtin

@@ -9,7 +9,7 @@ namespace troupe::builtin {
 std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
                                                      const std::map<std::string, std::string>& positions);
 
-/// Whether one of the files of these positions is there, under its inode or its log's name, with what was read of it.
-bool has_stored_file(const log_listing& listing, const std::map<std::string, std::string>& positions);
+/// Whether what was read of one of the position's files is there, also if it has been rotated since.
+bool has_stored_file(const log_listing& listing, const std::string& log, const std::string& position);
 
 } // namespace troupe::builtin

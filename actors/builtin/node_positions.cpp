@@ -50,10 +50,15 @@ positions_by_log take_positions(context& in, const std::string& node, log_listin
   if (own.empty())
     return current;
   listing.refresh();
-  if (has_stored_file(listing, current) || !has_stored_file(listing, own))
-    return current;
-  replace_entries(log_positions(in), "", own);
-  return own;
+  for (const auto& [log, position] : own)
+    listing.add_directories_beside(listing.file_of(log));
+  for (const auto& [log, position] : own)
+    if (const auto is_shared = current.contains(log) && has_stored_file(listing, log, current.at(log));
+        !is_shared && has_stored_file(listing, log, position)) {
+      current[log] = position;
+      log_positions(in).put(log, position);
+    }
+  return current;
 }
 
 } // namespace troupe::builtin

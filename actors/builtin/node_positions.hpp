@@ -10,8 +10,8 @@ namespace troupe::builtin {
 /// By the log's name and not by its path, which has many spellings; a position also has a checksum.
 key_value_store<std::string, std::string>& log_positions(context& in);
 
-/// Returns log_positions() for a start on `node`. After a move, it keeps those of the former node. It continues with
-/// the ones that this node has left, if `listing` has a file of those and none of the former node's.
+/// Returns log_positions() for a start on `node`. After a move, it keeps those of the former node. Each log
+/// continues where this node has left it, if `listing` has a file of that position and none of the former node's.
 std::map<std::string, std::string> take_positions(context& in, const std::string& node, log_listing listing);
 
 } // namespace troupe::builtin

@@ -32,8 +32,9 @@ result<bool> reads_all_sources(admin_client& admin, const metadata::actor_defini
   return admin.describe_configs({.name = topic}).transform([&](const auto& configs) {
     const auto found = std::ranges::find(configs, metadata::copied_from_key, &admin_client::config_entry::name);
     const auto sources = found == configs.end() ? "" : found->value.value_or("");
-    return std::ranges::all_of(metadata::split_list(sources),
-                               [&](std::string_view source) { return std::ranges::contains(actor.inputs, source); });
+    return std::ranges::all_of(metadata::split_list(sources), [&](std::string_view source) {
+      return std::ranges::contains(actor.inputs, source) || std::ranges::contains(actor.tables, source);
+    });
   });
 }
 

@@ -14,8 +14,8 @@ result<void> mark_abandoned_letters(admin_client& admin, const metadata::actor_d
                                     topology::change& what) {
   return operations::count_waiting_letters(admin, actor, {.letters_max = 1}).transform([&](const auto& waiting) {
     if (waiting.letters > 0)
-      what.discard(std::format("no replay finds the dead letters that wait in its former topic for them; first send "
-                               "them back or skip them with `troupe {} replay {}`",
+      what.discard(std::format("a replay finds no dead letters that wait in a former topic, or are of a former input; "
+                               "first send them back or skip them with `troupe {} replay {}`",
                                actor.is_queue() ? "group" : "actor", actor.name));
   });
 }
@@ -56,8 +56,10 @@ result<void> review_waiting_copies(admin_client& admin, const topology::desired_
       continue;
     const auto& before = actual.actors.at(what.name);
     const auto& after = desired.actors.at(what.name);
+    const auto is_kept = [&](const std::string& input) { return std::ranges::contains(after.inputs, input); };
     const auto moves_letters =
-        before.dead_letter_topic != after.dead_letter_topic && (before.is_queue() || before.may_have_letters());
+        (before.dead_letter_topic != after.dead_letter_topic || !std::ranges::all_of(before.inputs, is_kept))
+        && (before.is_queue() || before.may_have_letters());
     const auto shrinks = input_partitions(after, desired, actual) < input_partitions(before, desired, actual);
     for (const auto& checked : {moves_letters ? mark_abandoned_letters(admin, before, what) : result<void>{},
                                 shrinks ? refuse_stranded_replays(admin, what.name, planned) : result<void>{}})

@@ -7,8 +7,8 @@
 
 namespace troupe::command {
 
-/// Marks a new topic for the letters while some wait in the old one, and refuses other inputs while replays wait. It
-/// passes over what the caller may not read.
+/// Marks a new topic for the letters, or the loss of an input, while letters wait. Refuses fewer partitions while
+/// replays wait. It passes over what the caller may not read.
 result<void> review_waiting_copies(admin_client& admin, const topology::desired_state& desired,
                                    const topology::cluster_state& actual, topology::plan& planned);
 

@@ -28,6 +28,24 @@ bool add_sources(const metadata_image& image, const auto& inputs, config_overrid
   return sources.size() > known;
 }
 
+/// All that the actor reads, and all that its topics have got from earlier definitions. Any of that can reach each of
+/// them: an open call can become a dead letter, and a replay can become state.
+std::vector<std::string> sources_of_actor(const metadata_image& image, const actor_definition& actor) {
+  auto sources = actor.inputs;
+  sources.append_range(actor.tables);
+  for (const auto role : topic_roles)
+    if (const auto* owned = image.find_topic(owned_topic(actor.name, role)); owned != nullptr && is_owned(*owned))
+      for (const auto source : copied_from(*owned))
+        sources.emplace_back(source);
+  return sources;
+}
+
+/// Null unless the topic with these configs belongs to an actor that has a definition.
+const actor_configs* find_owner(const metadata_image& image, const config_overrides& configs) {
+  const auto owner = value_or_empty(configs, owner_key);
+  return is_current_owner(owner) ? image.actors().find(std::string{owner.substr(0, owner.find('/'))}) : nullptr;
+}
+
 void follow_uploads_of_sources(const metadata_image& image, config_overrides& configs) {
   constexpr std::string_view key = "remote.log.copy.disable";
   if (const auto role = role_of_owner(value_or_empty(configs, owner_key));
@@ -43,9 +61,7 @@ void follow_uploads_of_sources(const metadata_image& image, config_overrides& co
 } // namespace
 
 std::vector<std::string_view> inputs_copied_into(const metadata_image& image, const config_overrides& configs) {
-  const auto owner = value_or_empty(configs, owner_key);
-  const std::string name{owner.substr(0, owner.find('/'))};
-  const auto* actor = is_current_owner(owner) ? image.actors().find(name) : nullptr;
+  const auto* actor = find_owner(image, configs);
   return split_list(actor == nullptr ? "" : value_or_empty(*actor, "inputs"));
 }
 
@@ -60,8 +76,11 @@ std::vector<std::string_view> originals_of(const metadata_image& image, const to
 }
 
 config_overrides with_originals(const metadata_image& image, config_overrides configs) {
-  if (value_or_empty(configs, copied_from_key).empty())
-    add_sources(image, inputs_copied_into(image, configs), configs);
+  if (const auto* stored = find_owner(image, configs); stored && value_or_empty(configs, copied_from_key).empty()) {
+    const auto owner = value_or_empty(configs, owner_key);
+    if (const auto actor = parse_actor(std::string{owner.substr(0, owner.find('/'))}, *stored))
+      add_sources(image, sources_of_actor(image, *actor), configs);
+  }
   follow_uploads_of_sources(image, configs);
   return configs;
 }
@@ -73,7 +92,7 @@ std::vector<record> originals_records(const metadata_image& image, const actor_d
     if (copies == nullptr || !is_owned(*copies) || copies->is_mirror())
       continue;
     auto configs = copies->configs;
-    if (add_sources(image, actor.inputs, configs))
+    if (add_sources(image, sources_of_actor(image, actor), configs))
       follow_uploads_of_sources(image, configs);
     for (const auto& [key, value] : configs)
       if (value != value_or_empty(copies->configs, key))

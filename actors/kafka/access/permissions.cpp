@@ -50,15 +50,17 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
     const auto& acls = image_->security();
     const auto& client = environment_->principal;
     const auto has_acl = security::authorizer{{}, false}.allows(acls, client, operation, resource, name);
-    // An ACL for a prefix or for `*` may be older than the actor's letters and replays, and not be meant for them.
-    const auto is_state = role == changelog || role == repartition;
-    const auto is_granted =
-        is_state ? has_acl : role && security::authorizer::allows_by_name(acls, client, operation, resource, name);
+    // An ACL for a prefix or for `*` need not be meant for copies of the input. State is a result, as an output is.
+    const auto is_granted = role == changelog
+                                ? has_acl
+                                : role && security::authorizer::allows_by_name(acls, client, operation, resource, name);
+    const auto is_its_actor = [&] {
+      return role != failed && metadata::is_owned(*topic) && is_topic_of_client(*environment_, *image_, name);
+    };
     if (operation == acl_operation::read && !is_granted
-        && !std::ranges::all_of(metadata::originals_of(*image_, *topic), allows)
-        && !(role && role != failed && is_topic_of_client(*environment_, *image_, name)))
+        && !std::ranges::all_of(metadata::originals_of(*image_, *topic), allows) && !is_its_actor())
       return false;
-    if (has_acl || is_state || !role)
+    if (has_acl || (role != failed && role != replay))
       return true;
     const auto inputs = metadata::inputs_copied_into(*image_, topic->configs);
     // No ACL applies to it. A source and a cluster::run() must still be able to write their letters.

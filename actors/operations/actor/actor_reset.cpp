@@ -138,9 +138,10 @@ result<void> check_may_empty_topics(admin_client& admin, const actor_reset& plan
 }
 
 /// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
-std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms) {
+std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms, std::int64_t partitions) {
   const auto mark = worker::parse_input_mark(before.metadata);
-  return to_metadata(worker::input_mark{.reset = reset_ms,
+  return to_metadata(worker::input_mark{.first_partitions = partitions,
+                                        .reset = reset_ms,
                                         .failed_asks = mark.failed_asks,
                                         .answered = std::max(mark.answered, before.next.value()),
                                         .incarnations = mark.incarnations});
@@ -326,7 +327,7 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
     for (const auto& [topic, offsets] : plan.offsets.value_or(admin_client::topic_offsets{}))
       for (auto [partition, next] : offsets)
         (*commits)[{topic, partition}] = {next, no_leader_epoch,
-                                          words_after_reset(before[{topic, partition}], reset_ms)};
+                                          words_after_reset(before[{topic, partition}], reset_ms, std::ssize(offsets))};
     // An interrupted reset may have deleted the changelog already.
     const auto had_state = std::ranges::any_of(before, [](const auto& one) {
       const auto mark = worker::parse_input_mark(one.second.metadata);

@@ -162,6 +162,12 @@ bool skip_record(call_state& state, const message& input, const failed_record& f
   return send_letter(state, letter_of(state, input), failure, state.settings.definition.may_have_letters());
 }
 
+bool refuse_record(call_state& state, const message& input, const failed_record& failure) try {
+  return skip_record(state, input, failure);
+} catch (const needs_operator&) {
+  return give_up(state, input, failure);
+}
+
 bool give_up(call_state& state, const due_row& due, const failed_record& failure) {
   return send_letter(state, letter_of(state, due), failure, state.settings.definition.may_have_letters());
 }

@@ -11,6 +11,9 @@ bool give_up(call_state& state, const message& input, const failed_record& failu
 /// while that cannot be written.
 bool skip_record(call_state& state, const message& input, const failed_record& failure);
 bool give_up(call_state& state, const due_row& due, const failed_record& failure);
+/// As skip_record(), for a record whose sender is at fault. It is dropped if only an operator could provide
+/// NAME-failed, or any sender could stop the actor.
+bool refuse_record(call_state& state, const message& input, const failed_record& failure);
 
 /// For context::dead_letter(). The actor must have a dead-letter topic.
 void send_own_letter(call_state& state, const message& input, std::string error);

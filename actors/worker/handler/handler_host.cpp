@@ -429,7 +429,10 @@ private:
   void send_dead_letter(const message& input, const failed_record& failure) override {
     fail_ask(input, failure.error);
     const auto is_ask = is_or_was_ask(state_, as_input(state_.settings, input));
-    const auto is_kept = is_ask ? give_up(state_, input, failure) : skip_record(state_, input, failure);
+    const auto is_skipped = step_.request.dead_letters.contains(input.offset());
+    const auto is_kept = is_ask       ? give_up(state_, input, failure)
+                         : is_skipped ? skip_record(state_, input, failure)
+                                      : refuse_record(state_, input, failure);
     record_handled();
     step_.result.dead_lettered += is_kept ? 1U : 0U;
   }

@@ -216,16 +216,16 @@ std::string idempotency_key_under(const call_settings& settings, const message& 
 std::string request_row_of(const call_settings& settings, const message& input, const message& stored) {
   if (!settings.has_stores || input.header(idempotency_header).value_or("").empty())
     return "";
-  auto id = idempotency_key_under(settings, stored, input.key());
-  if (const auto& inputs = settings.definition.inputs;
-      !inputs.empty() && input.topic() != inputs.front() && !may_return_to_0_9(settings))
-    id = with_input(id, input.topic());
+  const auto& inputs = settings.definition.inputs;
+  const auto id = with_input(idempotency_key_under(settings, stored, input.key()),
+                             inputs.empty() || input.topic() == inputs.front() ? "" : input.topic());
   return idempotent_request_key(input.key(), input.header(caller_header).value_or(""), id);
 }
 
 bool may_be_repeat(call_state& state, const std::string& row) {
   auto& requests = state.stores.table(request_table);
-  return requests.find(row) != nullptr || requests.find(without_caller(row)) != nullptr;
+  return requests.find(row) != nullptr || requests.find(without_caller(row)) != nullptr
+         || requests.find(without_scope(row)) != nullptr;
 }
 
 /// The sender chooses the topic, so it must not reach one for which only the actor has the permission.
@@ -258,15 +258,16 @@ request_kind admit_request(call_state& state, context& in) {
   auto key = request_row_of(state.settings, input, *state.stored_record);
   if (key.empty())
     return request_kind::fresh;
+  if (may_return_to_0_9(state.settings))
+    key = without_scope(key);
   auto earlier = find_request(state.stores, key);
-  if (auto shared_key = without_caller(key); !earlier && shared_key != key) {
-    // The first attempt may have come through a node or a client of 0.9.0, which names no caller.
-    auto shared = find_request(state.stores, shared_key);
-    if ((shared && shared->digest == digest_of(input)) || may_return_to_0_9(state.settings)) {
-      key = std::move(shared_key);
+  // The first attempt may have come through a client that names no caller, or have been handled by 0.9.0.
+  for (const auto& shared_key : {without_caller(key), without_scope(key)})
+    if (auto shared = earlier || shared_key == key ? std::nullopt : find_request(state.stores, shared_key);
+        shared && shared->digest == digest_of(input)) {
+      key = shared_key;
       earlier = std::move(shared);
     }
-  }
   if (!earlier) {
     require_request_room(state);
     state.idempotent_key = std::move(key);

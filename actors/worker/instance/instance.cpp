@@ -183,7 +183,9 @@ private:
 
   /// They show whether a partition without a commit is newer than the actor's first read.
   void fetch_other_commits(client::offset_map own) {
-    const auto may_be_new = [&](const auto& one) { return one.partition > partition_id{0} && !own.contains(one); };
+    const auto may_be_new = [&](const auto& one) {
+      return one.partition > partition_id{0} && (!own.contains(one) || parse_input_mark(own.at(one).metadata).unread);
+    };
     if (actor_.gapless_topics().empty() || std::ranges::none_of(settings_.partitions, may_be_new))
       return on_commit_fetched(own, own);
     list_commits(self_, *actor_.cluster, actor_.definition.name, true, [this, own](const auto& group) {

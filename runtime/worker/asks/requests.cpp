@@ -27,6 +27,12 @@ std::string without_caller(std::string_view request_key) {
   return idempotent_request_key(key, {}, split_sized(rest.substr(1)).rest);
 }
 
+std::string without_scope(std::string_view request_key) {
+  const auto shared = without_caller(request_key);
+  const auto [key, rest] = split_sized(shared);
+  return idempotent_request_key(key, {}, rest.substr(1, rest.find('\n') - 1));
+}
+
 bool is_idempotent(std::string_view request_key) {
   const auto rest = split_sized(request_key).rest;
   return rest.starts_with('c') || rest.starts_with('k');

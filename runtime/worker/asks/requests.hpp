@@ -3,6 +3,7 @@
 //     key = sized(the record's key) | 'c', sized(the caller's principal) and the idempotency key
 //                                     or 'k' and an idempotency key without a caller
 //                                     or 'r' and an id of the record
+//     An idempotency key is followed by its scope: [LF "key " and the record's former key] LF and its topic.
 //     value = expires at | digest | 'R' and the reply, or 'P' and a sized() address for each caller that waits
 //
 // An entity with dead letters has a row with the key sized(its key) | 'd', whose digest counts its deletions.
@@ -32,20 +33,21 @@ inline std::string_view caller_name(std::string_view principal) {
   return principal == "User:ANONYMOUS" ? std::string_view{} : principal;
 }
 
-/// An idempotency key counts only together with the key that its sender has given the record, so it is qualified with
-/// that when the actor computes another one.
+/// For a record whose key the actor has replaced: `key` is the one that its sender has given it.
 inline std::string with_former_key(std::string_view idempotency_key, std::string_view key) {
   return std::string{idempotency_key}.append("\nkey ").append(key);
 }
-/// Likewise with its topic, unless that is the first input, to which asks and tells go.
+/// `topic` is empty for the first input, so that asks and tells keep their keys when that is replaced.
 inline std::string with_input(std::string_view idempotency_key, std::string_view topic) {
-  return std::string{idempotency_key}.append("\ntopic ").append(topic);
+  return std::string{idempotency_key}.append("\n").append(topic);
 }
 
 /// `caller` is empty if the record names none.
 std::string idempotent_request_key(std::string_view key, std::string_view caller, std::string_view idempotency_key);
-/// The row that the same idempotency key has without a caller, as all had up to 0.9.0.
+/// The row that the same idempotency key has in a record that names no caller.
 std::string without_caller(std::string_view request_key);
+/// The row that it has up to 0.9.0, which knows neither a caller nor a scope. No later row has such a key.
+std::string without_scope(std::string_view request_key);
 inline std::string single_request_key(std::string_view key, std::string_view id) { return sized(key, "r").append(id); }
 bool is_idempotent(std::string_view request_key);
 

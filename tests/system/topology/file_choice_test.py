@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import shutil
 import time
 
 import node
@@ -93,6 +94,9 @@ def a_source_that_returns_to_a_node_sends_no_line_twice():
                 written.append(f"{name} {len(written)}")
                 append(logs[name] / "app.log", written[-1] + "\n")
                 check_equal(values(cluster, "app"), sorted(written), "the lines")
+                if len(written) == 2 and not is_shared:  # copytruncate, while the actor is elsewhere
+                    shutil.copy(logs["n1"] / "app.log", logs["n1"] / "app.log.1")
+                    os.truncate(logs["n1"] / "app.log", 0)
 
 
 @cases.case

@@ -72,6 +72,8 @@ def a_new_topic_for_letters_needs_confirmation_while_some_wait(broker):
     file = broker.folder / "moved.toml"
     file.write_text(file.read_text() + 'dead_letter_topic = "moved-out"')
     check_contains(broker.run("apply", file, code=1).text, "dead letters that wait", "troupe actor replay moved")
+    file.write_text(file.read_text().replace('dead_letter_topic = "moved-out"', "").replace('-in"', '-other"'))
+    check_contains(broker.run("apply", file, code=1).text, "of a former input")
     broker.run("actor", "replay", "moved", "--skip")
     broker.run("apply", file)
 
@@ -119,6 +121,20 @@ def an_idempotency_key_counts_with_its_topic_and_original_key_and_a_conflict_is_
     send("once-web", "a", 7)
     check_equal(broker.run("actor", "get", "once", "DE").json["sum"], {"cents": 60}, "the sum")
     check_equal([json.loads(one)["cents"] for one in committed(broker, "once-failed")], [7], "the letters")
+    file = broker.folder / "once.toml"
+    file.write_text(file.read_text().replace('["once-web", "once-shop"]', '["once-shop", "once-web"]'))
+    check_contains(broker.run("apply", file, code=1).text, "the idempotency keys of topic once-web")
+
+
+@cases.case
+def a_conflicting_idempotency_key_stops_no_actor_that_cannot_keep_it(broker):
+    script = "function handle(record, state) state.n = 1 troupe.send('@-out', nil, record.value) end"
+    apply_script(broker, "strict", script, 'principal = "User:strict"\ngrant_acls = true')
+    broker.run("acl", "add", "--deny", "--user", "strict", "--operation", "create", "--topic", "strict-failed")
+    for value, request in ("a", "1"), ("b", "1"), ("c", "2"):
+        record = {"key": "ada", "value": value, "headers": [{"key": "troupe.idempotency-key", "value": request}]}
+        broker.produce("strict-in", [json.dumps(record)], "--input-format", "json")
+    expect(lambda: committed(broker, "strict-out"), ["a", "c"], "the outputs")
 
 
 @cases.case

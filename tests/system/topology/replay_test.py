@@ -257,8 +257,9 @@ def state_is_no_more_public_than_a_former_input(_):
     settings = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "allow_scripts": "true"}
     settings |= {"group_initial_rebalance_delay_ms": 0}
     text = """
-        topic = [{name = "cards", partitions = 1}, {name = "visits", partitions = 1}]
+        topic = [{name = "cards", partitions = 1}, {name = "visits", partitions = 1}, {name = "rates"}]
         [[actor]]
+        tables = ["rates"]
         name = "profile"
         type = "lua"
         inputs = [%s]
@@ -278,6 +279,9 @@ def state_is_no_more_public_than_a_former_input(_):
         shown = broker.run("actor", "describe", "profile").out
         check("visits-0 offset 0" in shown and "4111-1111" not in shown, shown)
         check_contains(broker.consume("profile-changelog", code=1).err, "copied.from")
+        broker.run("actor", "skip", "profile", deadline_s=90)
+        expect(lambda: "profile-failed" in broker.run("topic", "list").out, True, "the topic of the letter")
+        check_contains(broker.run("topic", "describe", "profile-failed").out, "visits,rates,cards")
 
 
 @cases.case
