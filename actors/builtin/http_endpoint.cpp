@@ -131,8 +131,11 @@ std::string quoted_without(const std::vector<std::string>& secrets, std::string_
       std::fill_n(quoted.data() + at, std::min(secret.size(), quoted.size() - at), '*');
   };
   auto spellings = secrets;
-  for (const auto& secret : secrets) // a service decodes what is in a URL
+  for (auto secret : secrets) { // a service decodes what is in a URL, perhaps as a form
     spellings.push_back(security::percent_decoded(secret));
+    std::ranges::replace(secret, '+', ' ');
+    spellings.push_back(security::percent_decoded(secret));
+  }
   for (const auto& secret : spellings) {
     hide(secret);
     re2::StringPiece unread{text.data(), text.size()};

@@ -3,6 +3,8 @@
 #include "actors/builtin/log_names.hpp"
 #include "actors/builtin/log_position.hpp"
 
+#include <ranges>
+
 namespace troupe::builtin {
 
 namespace {
@@ -73,12 +75,16 @@ std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
   return stored_names;
 }
 
-bool has_stored_file(const log_listing& listing, const std::string& log, const std::string& position) {
-  return std::ranges::any_of(log_position::parse(position).files, [&](const file_position& file) {
+std::optional<found_position> find_stored_file(const log_listing& listing, const std::string& log,
+                                               const std::string& position) {
+  for (const auto& file : std::views::reverse(log_position::parse(position).files)) {
     auto names = listing.names_of(file.next.inode);
     names.append_range(listing.relatives_of(listing.file_of(log)));
-    return std::ranges::any_of(names, [&](const std::string& name) { return has_content_of(listing, name, file); });
-  });
+    for (const auto& name : names)
+      if (has_content_of(listing, name, file))
+        return found_position{name, file.next.offset};
+  }
+  return std::nullopt;
 }
 
 } // namespace troupe::builtin

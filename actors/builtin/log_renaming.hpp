@@ -9,7 +9,13 @@ namespace troupe::builtin {
 std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
                                                      const std::map<std::string, std::string>& positions);
 
-/// Whether what was read of one of the position's files is there, also if it has been rotated since.
-bool has_stored_file(const log_listing& listing, const std::string& log, const std::string& position);
+struct found_position {
+  std::string file;
+  std::int64_t offset = 0;
+};
+
+/// The newest of the position's files that is there with what was read of it, also if it has been rotated since.
+std::optional<found_position> find_stored_file(const log_listing& listing, const std::string& log,
+                                               const std::string& position);
 
 } // namespace troupe::builtin

@@ -52,12 +52,15 @@ positions_by_log take_positions(context& in, const std::string& node, log_listin
   listing.refresh();
   for (const auto& [log, position] : own)
     listing.add_directories_beside(listing.file_of(log));
-  for (const auto& [log, position] : own)
-    if (const auto is_shared = current.contains(log) && has_stored_file(listing, log, current.at(log));
-        !is_shared && has_stored_file(listing, log, position)) {
+  for (const auto& [log, position] : own) {
+    const auto left = find_stored_file(listing, log, position);
+    const auto shared = current.contains(log) ? find_stored_file(listing, log, current.at(log)) : std::nullopt;
+    // The logs of two nodes may begin with the same lines.
+    if (left && (!shared || (shared->file == left->file && shared->offset < left->offset))) {
       current[log] = position;
       log_positions(in).put(log, position);
     }
+  }
   return current;
 }
 

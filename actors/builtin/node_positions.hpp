@@ -11,7 +11,8 @@ namespace troupe::builtin {
 key_value_store<std::string, std::string>& log_positions(context& in);
 
 /// Returns log_positions() for a start on `node`. After a move, it keeps those of the former node. Each log
-/// continues where this node has left it, if `listing` has a file of that position and none of the former node's.
+/// continues where this node has left it, if `listing` has a file of that position, and the former node has not read as
+/// far.
 std::map<std::string, std::string> take_positions(context& in, const std::string& node, log_listing listing);
 
 } // namespace troupe::builtin

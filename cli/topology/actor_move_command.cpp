@@ -182,8 +182,9 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
   if (done->asks > 0)
     to.err << "failed asks are not sent back, because their callers may have repeated them: " << done->asks << '\n';
   if (done->orphans > 0)
-    to.err << "records that an output has refused are not sent again, because a source has no input; they stay in its "
-              "dead-letter topic: "
+    to.err << "letters of a former input, and records that an output of a source has refused, are not sent back, "
+              "because no input "
+              "takes them; they stay in the dead-letter topic: "
            << done->orphans << '\n';
   if (done->timers > 0)
     to.err << "letters of timers and windows are not sent back without an input that is not compacted: " << done->timers

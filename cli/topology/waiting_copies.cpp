@@ -14,9 +14,10 @@ result<void> mark_abandoned_letters(admin_client& admin, const metadata::actor_d
                                     topology::change& what) {
   return operations::count_waiting_letters(admin, actor, {.letters_max = 1}).transform([&](const auto& waiting) {
     if (waiting.letters > 0)
-      what.discard(std::format("a replay finds no dead letters that wait in a former topic, or are of a former input; "
-                               "first send them back or skip them with `troupe {} replay {}`",
-                               actor.is_queue() ? "group" : "actor", actor.name));
+      what.discard(
+          std::format("a replay sends no dead letters back that wait in a former topic, or are of a former input; "
+                      "first send them back or skip them with `troupe {} replay {}`",
+                      actor.is_queue() ? "group" : "actor", actor.name));
   });
 }
 
@@ -52,17 +53,20 @@ std::size_t input_partitions(const metadata::actor_definition& actor, const topo
 result<void> review_waiting_copies(admin_client& admin, const topology::desired_state& desired,
                                    const topology::cluster_state& actual, topology::plan& planned) {
   for (auto& [what, how] : planned.changes) {
-    if (!std::holds_alternative<topology::configure_actor>(how) || !actual.actors.contains(what.name))
+    const auto is_renamed = !actual.actors.contains(what.name) && desired.former_names.contains(what.name);
+    const auto& name = is_renamed ? desired.former_names.at(what.name) : what.name;
+    if (!std::holds_alternative<topology::configure_actor>(how) || !actual.actors.contains(name))
       continue;
-    const auto& before = actual.actors.at(what.name);
+    const auto& before = actual.actors.at(name);
     const auto& after = desired.actors.at(what.name);
     const auto is_kept = [&](const std::string& input) { return std::ranges::contains(after.inputs, input); };
     const auto moves_letters =
-        (before.dead_letter_topic != after.dead_letter_topic || !std::ranges::all_of(before.inputs, is_kept))
+        (before.dead_letter_topic != after.dead_letter_topic
+         || (before.uses_failed_topic() && !after.uses_failed_topic()) || !std::ranges::all_of(before.inputs, is_kept))
         && (before.is_queue() || before.may_have_letters());
     const auto shrinks = input_partitions(after, desired, actual) < input_partitions(before, desired, actual);
     for (const auto& checked : {moves_letters ? mark_abandoned_letters(admin, before, what) : result<void>{},
-                                shrinks ? refuse_stranded_replays(admin, what.name, planned) : result<void>{}})
+                                shrinks ? refuse_stranded_replays(admin, name, planned) : result<void>{}})
       if (!checked && admin_requests::is_unavailable(checked.error()))
         return checked;
   }

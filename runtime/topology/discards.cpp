@@ -1,7 +1,6 @@
 #include "runtime/topology/discards.hpp"
 
 #include <array>
-#include <ranges>
 
 namespace troupe::topology {
 
@@ -59,9 +58,6 @@ std::vector<std::string> discards_of_options(const actor_transition& change) {
     losses.push_back(
         "its state, timers and dead letters, and the records that it has already read, keep their former keys; " + reset
         + " handles the input again");
-  if (!before.inputs.empty() && std::ranges::contains(after.inputs | std::views::drop(1), before.inputs.front()))
-    losses.push_back("the idempotency keys of topic " + before.inputs.front() + " pass to its new first input, "
-                     + after.inputs.front() + "; to avoid that, keep the first input in its place");
   if (new_traits.state_depends_on_options
       && without_tuning(before.options, new_traits) != without_tuning(after.options, new_traits))
     losses.push_back(std::string{old_traits.has_windows ? "its open windows" : "its totals"}

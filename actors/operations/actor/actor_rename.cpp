@@ -414,8 +414,7 @@ private:
           header.value = bytes::copy_of(with_new_name(header.key, header.value->view()));
       write.records[(*created)->name].push_back(std::move(copy));
     };
-    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add, .shows_former_inputs = true})
-        .transform([](const auto&) {});
+    return replay_dead_letters(admin_, from_, {.only_checks = true, .on_letter = add}).transform([](const auto&) {});
   }
 
   std::string with_new_name(std::string_view header, std::string_view value) const {

@@ -77,7 +77,6 @@ struct replay_target {
   const std::vector<std::string>& timer_inputs; ///< by instance
   const std::string& replay_topic;              ///< as in replay_route
   const std::set<std::int64_t>& incarnations;
-  bool shows_former_inputs = false;
 };
 
 bool is_letter_of(const replay_target& actor, const client::received_record& letter) {
@@ -132,9 +131,7 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
   if (actor.inputs.empty() && std::ranges::count(actor.outputs, topic) > 0) // a source has no input to take it
     return {.skipped_as = &replay_report::orphans};
   if (!is_timer && std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name))
-    return {.skipped_as = topic.empty()            ? &replay_report::timers
-                          : to.shows_former_inputs ? &replay_report::orphans
-                                                   : nullptr};
+    return {.skipped_as = topic.empty() ? &replay_report::timers : &replay_report::orphans};
   if (worker::ask_id_of(last[worker::ask_header], author))
     return {.skipped_as = &replay_report::asks};
   std::erase_if(headers, is_of_letter);
@@ -185,8 +182,7 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
   auto copy = [&, now_ms = admin_requests::wall_ms_of(admin)](const auto& letter,
                                                               const auto& mark) -> result<letter_copy> {
-    auto made = copy_for_actor(
-        {actor, mark, now_ms, timer_inputs, route.replay_topic, *incarnations, options.shows_former_inputs}, letter);
+    auto made = copy_for_actor({actor, mark, now_ms, timer_inputs, route.replay_topic, *incarnations}, letter);
     if (!inputs && made.skipped_as == &replay_report::timers) // only their letters need the permission for this lookup
       return std::unexpected{inputs.error()};
     return made;

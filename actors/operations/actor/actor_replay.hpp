@@ -16,7 +16,7 @@ struct replay_report {
   std::set<std::string> written_topics{};       ///< to which they are sent
   std::size_t timers = 0;                       ///< letters of timers and windows that no input can take
   std::size_t asks = 0;                         ///< whose callers may have repeated them
-  std::size_t orphans = 0;                      ///< of a source's outputs, or of a queue whose record is gone
+  std::size_t orphans = 0;                      ///< of a source or a former input, or a job that is gone
   std::vector<std::string> warnings{};
   std::size_t refused = 0; ///< letters that their topic did not accept; `warnings` names them
   /// After the last letter that it has sent or passed, in each partition that has one. As replay_options::until, it
@@ -52,8 +52,6 @@ struct replay_options {
   std::optional<letter_id> letter{}; ///< only this one
   /// Only letters before these offsets, and none of other partitions.
   std::optional<admin_client::partition_offsets> until{};
-  /// The letters of topics that are no longer inputs count as orphans, so that on_letter sees them.
-  bool shows_former_inputs = false;
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.

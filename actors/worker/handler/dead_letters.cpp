@@ -96,7 +96,7 @@ bool send_letter(call_state& state, dead_letter letter, const failed_record& fai
                  (letter.subject + state.quoting("", ": " + failure.error)).summary());
     return false;
   }
-  require_failed_topic(state.settings, "a skipped record");
+  require_failed_topic(state.settings, "a skipped or refused record");
   state.outputs.add(metadata::letter_topic(definition), finished_letter(state, std::move(letter), failure));
   return true;
 }

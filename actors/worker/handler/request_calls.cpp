@@ -77,6 +77,29 @@ bool may_return_to_0_9(const call_settings& settings) {
   return catalog && catalog->image->level() < metadata::metadata_level::recorded_owners;
 }
 
+/// A tell is a record in the first input, and may repeat an ask, or be repeated by one. Any other row is its own twin.
+std::string twin_row(const call_settings& settings, const std::string& row) {
+  const auto& inputs = settings.definition.inputs;
+  const auto first = inputs.empty() ? "" : inputs.front();
+  if (row.ends_with('\n'))
+    return row + first;
+  return row.ends_with('\n' + first) ? row.substr(0, row.size() - first.size()) : row;
+}
+
+/// The row of an earlier attempt of the current record, or else the one for this attempt.
+std::pair<std::string, std::optional<stored_request>> find_attempt(call_state& state, std::string row) {
+  auto twin = twin_row(state.settings, row);
+  if (may_return_to_0_9(state.settings))
+    row = twin = without_scope(row);
+  // Under a row without a caller or a scope, another value may be another sender's.
+  const std::array rows{row, twin, without_caller(row), without_caller(twin), without_scope(row)};
+  for (auto one = rows.begin(); one != rows.end(); ++one)
+    if (auto found = std::find(rows.begin(), one, *one) == one ? find_request(state.stores, *one) : std::nullopt;
+        found && (*one == row || *one == twin || found->digest == digest_of(*state.record)))
+      return {*one, std::move(found)};
+  return {std::move(row), std::nullopt};
+}
+
 /// The header is part of the record's text, so the warning repeats it only if the definition has that name too.
 void warn_of_refused_reply(call_state& state, std::string_view topic) {
   const auto& actor = state.settings.definition;
@@ -209,23 +232,23 @@ bool is_or_was_ask(const call_state& state, const message& input) {
 
 std::string idempotency_key_under(const call_settings& settings, const message& input, std::string_view key) {
   const auto id = input.header(idempotency_header).value_or("");
-  const auto is_rekeyed = !id.empty() && input.has_key() && input.key() != key;
+  const auto is_rekeyed = !id.empty() && input.key() != key;
   return is_rekeyed && !may_return_to_0_9(settings) ? with_former_key(id, input.key()) : std::string{id};
 }
 
 std::string request_row_of(const call_settings& settings, const message& input, const message& stored) {
   if (!settings.has_stores || input.header(idempotency_header).value_or("").empty())
     return "";
-  const auto& inputs = settings.definition.inputs;
-  const auto id = with_input(idempotency_key_under(settings, stored, input.key()),
-                             inputs.empty() || input.topic() == inputs.front() ? "" : input.topic());
+  const auto is_ask = ask_id_of(input.header(ask_header).value_or(""), settings.definition.name).has_value();
+  const auto id = with_input(idempotency_key_under(settings, stored, input.key()), is_ask ? "" : input.topic());
   return idempotent_request_key(input.key(), input.header(caller_header).value_or(""), id);
 }
 
 bool may_be_repeat(call_state& state, const std::string& row) {
-  auto& requests = state.stores.table(request_table);
-  return requests.find(row) != nullptr || requests.find(without_caller(row)) != nullptr
-         || requests.find(without_scope(row)) != nullptr;
+  const auto is_stored = [&](const std::string& key) { return state.stores.table(request_table).find(key) != nullptr; };
+  const auto twin = twin_row(state.settings, row);
+  return std::ranges::any_of(std::array{row, twin, without_caller(row), without_caller(twin), without_scope(row)},
+                             is_stored);
 }
 
 /// The sender chooses the topic, so it must not reach one for which only the actor has the permission.
@@ -255,19 +278,10 @@ request_kind admit_request(call_state& state, context& in) {
   }
   if (state.settings.actors && !state.settings.has_stores && input.header(idempotency_header))
     state.warn_once("it has no stores, so it handles a record with a repeated idempotency key again");
-  auto key = request_row_of(state.settings, input, *state.stored_record);
-  if (key.empty())
+  auto row = request_row_of(state.settings, input, *state.stored_record);
+  if (row.empty())
     return request_kind::fresh;
-  if (may_return_to_0_9(state.settings))
-    key = without_scope(key);
-  auto earlier = find_request(state.stores, key);
-  // The first attempt may have come through a client that names no caller, or have been handled by 0.9.0.
-  for (const auto& shared_key : {without_caller(key), without_scope(key)})
-    if (auto shared = earlier || shared_key == key ? std::nullopt : find_request(state.stores, shared_key);
-        shared && shared->digest == digest_of(input)) {
-      key = shared_key;
-      earlier = std::move(shared);
-    }
+  auto [key, earlier] = find_attempt(state, std::move(row));
   if (!earlier) {
     require_request_room(state);
     state.idempotent_key = std::move(key);

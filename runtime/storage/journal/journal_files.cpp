@@ -230,8 +230,12 @@ result<std::size_t> journal::release() {
 /// says what its name is.
 result<void> journal::recycle(journal_file_number& which) {
   auto left = left_early_.extract(which);
+  // A power cut may keep a later change of the directory and undo this one, which would leave a gap between the files.
   if (files_in_all() >= options_.files_max)
-    return fs_.remove(path_of(which)).transform([&] { uses_.erase(which); });
+    return fs_.remove(path_of(which)).and_then([&] {
+      uses_.erase(which);
+      return fs_.sync_directory(options_.directory);
+    });
   auto number = next_number_;
   ++next_number_;
   if (auto renamed = fs_.rename(path_of(which), path_of(number)); !renamed)

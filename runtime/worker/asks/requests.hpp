@@ -37,7 +37,7 @@ inline std::string_view caller_name(std::string_view principal) {
 inline std::string with_former_key(std::string_view idempotency_key, std::string_view key) {
   return std::string{idempotency_key}.append("\nkey ").append(key);
 }
-/// `topic` is empty for the first input, so that asks and tells keep their keys when that is replaced.
+/// `topic` is empty for an ask, which addresses the actor through whichever topic is its first input.
 inline std::string with_input(std::string_view idempotency_key, std::string_view topic) {
   return std::string{idempotency_key}.append("\n").append(topic);
 }

@@ -16,6 +16,11 @@ using namespace std::chrono_literals;
 
 namespace {
 
+struct ignoring {
+  static constexpr bool stateless = true;
+  void operator()(const message& /*input*/, context& /*in*/) const {}
+};
+
 using pairs = std::vector<std::pair<std::string, std::string>>;
 
 pairs numbered(int count) {
@@ -332,7 +337,7 @@ CAF_TEST(an actor stops at a gap until it is skipped) {
 }
 
 CAF_TEST(an actor stops at a gap in a partition that was added during its pause) {
-  shop cluster;
+  shop cluster{{.handler = ignoring{}}};
   cluster.write("in", numbered(1));
   cluster.place();
   CAF_REQUIRE(cluster.commits(1));
@@ -344,7 +349,11 @@ CAF_TEST(an actor stops at a gap in a partition that was added during its pause)
   CAF_REQUIRE(writer.flush());
   CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{1}, offset{2}}}));
   cluster.place([](auto& actor) { actor.paused = false; });
-  CAF_CHECK(cluster.reports("offsets 0 to 1 were deleted unread"));
+  CAF_REQUIRE(cluster.run_until([&] {
+    const auto instances = cluster.instances("a");
+    return instances.size() == 2 && instances[1].state == instance_state::failed;
+  }));
+  CAF_CHECK(cluster.instances("a")[1].last_error.contains("offsets 0 to 1 were deleted unread"));
 }
 
 CAF_TEST(a job ends at a gap and continues after a skip) {

@@ -34,10 +34,10 @@ def an_escaped_secret_is_hidden():
 
 @cases.case
 def a_secret_that_the_service_has_decoded_is_hidden():
-    with Service(lambda request: (401, {}, "<ab/cd+e=>")) as service, new_node(allowed_urls=service.url) as site:
-        apply(site, actor("a", "http", f"url = '{service.url}/?key=ab%2Fcd%2Be%3D'"))
+    with Service(lambda request: (401, {}, "<ab/c d+e=>")) as service, new_node(allowed_urls=service.url) as site:
+        apply(site, actor("a", "http", f"url = '{service.url}/?key=ab%2Fc+d%2Be%3D'"))
         site.produce("in", ["1"])
-        await_error(site, "a", "status 401: <********>")
+        await_error(site, "a", "status 401: <*********>")
 
 
 @cases.case

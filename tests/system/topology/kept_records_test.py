@@ -119,11 +119,15 @@ def an_idempotency_key_counts_with_its_topic_and_original_key_and_a_conflict_is_
             for key in "abcdef":
                 send(topic, key, 5)
     send("once-web", "a", 7)
+    send("once-web", "g", 0)
     check_equal(broker.run("actor", "get", "once", "DE").json["sum"], {"cents": 60}, "the sum")
     check_equal([json.loads(one)["cents"] for one in committed(broker, "once-failed")], [7], "the letters")
     file = broker.folder / "once.toml"
     file.write_text(file.read_text().replace('["once-web", "once-shop"]', '["once-shop", "once-web"]'))
-    check_contains(broker.run("apply", file, code=1).text, "the idempotency keys of topic once-web")
+    broker.run("apply", file)
+    send("once-web", "a", 5)
+    send("once-shop", "g", 5)
+    check_equal(broker.run("actor", "get", "once", "DE").json["sum"], {"cents": 65}, "the sum with the inputs swapped")
 
 
 @cases.case

@@ -6,6 +6,17 @@
 using namespace troupe;
 using namespace troupe::worker;
 
+CAF_TEST(only a partition that the first read has found may have lost its beginning) {
+  const client::named_partition first{"in", partition_id{0}};
+  const client::named_partition old{"in", partition_id{1}};
+  const client::named_partition added{"in", partition_id{2}};
+  instance_offsets offsets{"a-repartition"};
+  offsets.load({}, {old, added});
+  offsets.note_partitions("in", 3, {{first, {offset{5}, no_leader_epoch, " parts=2"}}});
+  CAF_CHECK(offsets.is_unread(old) && !offsets.is_unread(added));
+  CAF_CHECK_EQUAL(to_metadata(offsets.mark(added, crash_tracker{{.max_attempts = 3}})), " parts=2");
+}
+
 CAF_TEST(failed asks are committed in a bounded number of runs) {
   const client::named_partition input{"in", partition_id{0}};
   instance_offsets offsets{"a-repartition"};

@@ -31,6 +31,7 @@ struct volume_node {
     options.fresh_directory_id = {1, static_cast<std::uint8_t>(++starts)};
     options.journal.file_size_bytes = 16 * block_size_bytes;
     options.journal.group_max_bytes = 4 * block_size_bytes;
+    options.journal.files_max = files_max;
     options.journal_volume = volume;
     auto opened = open_data_directory(disk, options);
     if (!opened)
@@ -112,6 +113,7 @@ struct volume_node {
   std::optional<data_directory> directory;
   std::int64_t written = 0;
   int starts = 0;
+  std::size_t files_max = limits::journal_files_max;
 };
 
 struct node_on_volume : volume_node {
@@ -149,6 +151,23 @@ CAF_TEST(a move survives a crash at each of its steps and leaves one journal) {
         CAF_REQUIRE_EQUAL(node.disk.exists(anchor_path("data/journal")).value(), !last.empty());
         CAF_REQUIRE_EQUAL(has_journal_files(node.disk, "data/journal").value(), last.empty());
       }
+}
+
+CAF_TEST(a power cut after surplus files were removed leaves no gap between the others) {
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    volume_node node{seed};
+    node.files_max = 12;
+    CAF_REQUIRE_EQUAL(node.open(""), "");
+    node.write(100);
+    node.files_max = 1; // so that none is renamed, which would sync the directory
+    CAF_REQUIRE_EQUAL(node.open(""), "");
+    node.release_all();
+    node.close();
+    node.disk.power_cut(node.random);
+    node.disk.restart();
+    CAF_REQUIRE_EQUAL(node.open(""), "");
+    CAF_CHECK(!node.damage().contains(".journal"));
+  }
 }
 
 CAF_TEST(an orderly stop leaves nothing on the volume and survives a crash at each of its steps) {
