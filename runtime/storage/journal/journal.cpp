@@ -18,6 +18,15 @@ constexpr std::uint64_t marked_ahead_bytes = limits::mib;
 constexpr std::uint64_t marked_ahead_groups = 16;
 constexpr std::uint64_t marked_ahead_part = 8;
 
+/// Also those without an entry, such as one that many starts have filled with seals. If it stayed while later files are
+/// recycled, the next start would take the gap for a loss.
+void open_files_up_to(journal_file_number last, const file_system& fs, const std::string& directory,
+                      journal_ledger& ledger) {
+  for (auto number = ledger.files() == 0 ? last : ledger.newest() + 1; number <= last; ++number)
+    if (number == last || fs.exists(directory + '/' + journal_file_name(number)).value_or(false))
+      ledger.open_file(number);
+}
+
 } // namespace
 
 journal::journal(file_system& fs, journal_options options) : fs_(fs), options_(std::move(options)) {
@@ -54,8 +63,7 @@ result<journal::opened> journal::open(file_system& fs, journal_options options, 
   if (auto made = make_directories_of(fs, journal_mark_path(log->options_.directory)); !made)
     return fail(std::move(made));
   auto found = scan_journal(fs, log->options_, [&](journal_file_number file, const journal_entry& entry) {
-    if (log->ledger_.files() == 0 || log->ledger_.newest() < file)
-      log->ledger_.open_file(file);
+    open_files_up_to(file, fs, log->options_.directory, log->ledger_);
     log->note_entry(entry.partition, entry.base_offset, entry.next_offset);
     log->last_with_entries_ = file;
     replay(entry);
@@ -88,7 +96,7 @@ result<void> journal::adopt(const journal_scan& found) {
     return begun;
   for (auto& state : found.files) {
     uses_[state.number].end = state.size_bytes;
-    if (state.number < current_.number && (!state.has_groups || state.number < ledger_.oldest()))
+    if (state.number < ledger_.oldest())
       strays_.push_back(state.number);
     if (state.number <= current_.number)
       continue;
@@ -135,8 +143,7 @@ result<void> journal::begin(const journal_scan& found) {
       position_ = current_.size_bytes;
   }
   direct_ = current_.handle->is_direct();
-  if (ledger_.files() == 0 || ledger_.newest() < current_.number)
-    ledger_.open_file(current_.number);
+  open_files_up_to(current_.number, fs_, options_.directory, ledger_);
   return {};
 }
 

@@ -153,6 +153,22 @@ CAF_TEST(a move survives a crash at each of its steps and leaves one journal) {
       }
 }
 
+CAF_TEST(a file that starts have filled with seals is recycled in its turn) {
+  volume_node node;
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  node.write(1);
+  for (int start = 0; start < 35; ++start)
+    CAF_REQUIRE_EQUAL(node.open(""), "");
+  node.write(1);
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  for (int round = 0; round < 3; ++round) {
+    node.write(20);
+    node.release_all();
+  }
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  CAF_CHECK(!node.damage().contains(".journal"));
+}
+
 CAF_TEST(a power cut after surplus files were removed leaves no gap between the others) {
   for (std::uint64_t seed = 0; seed < 40; ++seed) {
     volume_node node{seed};
