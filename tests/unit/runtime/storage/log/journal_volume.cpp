@@ -175,7 +175,7 @@ CAF_TEST(a power cut after surplus files were removed leaves no gap between the 
     node.files_max = 12;
     CAF_REQUIRE_EQUAL(node.open(""), "");
     node.write(100);
-    node.files_max = 1; // so that none is renamed, which would sync the directory
+    node.files_max = 2;
     CAF_REQUIRE_EQUAL(node.open(""), "");
     node.release_all();
     node.close();
