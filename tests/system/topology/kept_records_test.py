@@ -71,7 +71,7 @@ def a_new_topic_for_letters_needs_confirmation_while_some_wait(broker):
     expect(lambda: "moved-failed" in status(broker), True, "the warning of the letter")
     file = broker.folder / "moved.toml"
     file.write_text(file.read_text() + 'dead_letter_topic = "moved-out"')
-    check_contains(broker.run("apply", file, code=1).text, "dead letters that wait", "troupe actor replay moved")
+    check_contains(broker.run("apply", file, code=1).text, "wait in a former topic", "troupe actor replay moved")
     file.write_text(file.read_text().replace('dead_letter_topic = "moved-out"', "").replace('-in"', '-other"'))
     check_contains(broker.run("apply", file, code=1).text, "of a former input")
     broker.run("actor", "replay", "moved", "--skip")
