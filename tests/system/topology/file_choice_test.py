@@ -88,7 +88,9 @@ def a_source_that_returns_to_a_node_sends_no_line_twice():
         written = []
         with cluster:
             for name in ("n1", "n2", "n1", "n2"):
-                (cluster.folder / "logs.toml").write_text(READER.format("app", 'path = "app.log"') + f'nodes = ["{name}"]')
+                (cluster.folder / "logs.toml").write_text(
+                    READER.format("app", 'path = "app.log"') + f'nodes = ["{name}"]'
+                )
                 cluster.run("apply", cluster.folder / "logs.toml", "--yes", deadline_s=90)
                 expect(lambda: cluster.command("actor", "list")[0]["nodes"], [name], "the node of the actor")  # noqa: B023
                 written.append(f"{name} {len(written)}")
