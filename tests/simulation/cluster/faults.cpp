@@ -250,12 +250,14 @@ void faults::roll_back() {
     return;
   const auto& broker = *newest_->find_broker(at(node).id());
   if (copy_ && copy_->node == node && broker.served_epoch > copy_->taken_in) {
-    auto has_volume = [&](const auto& disk) {
-      return std::ranges::all_of(config::data_directories_of(at(node).options()), [&](const std::string& directory) {
-        return !journal_folder(disk, directory).starts_with(directory);
-      });
+    // After a wipe, the journal is that of another data directory, which a node rightly refuses.
+    auto shares_volume = [&, now = at(node).disk().durable_copy()](const std::string& directory) {
+      const auto older = journal_folder(*copy_->disk, directory);
+      const auto newer = journal_folder(*now, directory);
+      return !older.starts_with(directory) && newer.starts_with(older.substr(0, older.rfind('.') + 1));
     };
-    if (has_volume(*copy_->disk) && has_volume(*at(node).disk().durable_copy())) // only the data volume goes back
+    const auto directories = config::data_directories_of(at(node).options());
+    if (std::ranges::all_of(directories, std::ref(shares_volume))) // only the data volume goes back
       copy_->disk = with_journal_volume(*copy_->disk, at(node).disk());
     wipe(node, std::move(copy_->disk));
     copy_.reset();
