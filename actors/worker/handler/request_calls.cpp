@@ -89,8 +89,10 @@ std::string twin_row(const call_settings& settings, const std::string& row) {
 /// The row of an earlier attempt of the current record, or else the one for this attempt.
 std::pair<std::string, std::optional<stored_request>> find_attempt(call_state& state, std::string row) {
   auto twin = twin_row(state.settings, row);
-  if (may_return_to_0_9(state.settings))
-    row = twin = without_scope(row);
+  if (may_return_to_0_9(state.settings)) {
+    row = without_scope(row);
+    twin = row;
+  }
   // Under a row without a caller or a scope, another value may be another sender's.
   const std::array rows{row, twin, without_caller(row), without_caller(twin), without_scope(row)};
   for (auto one = rows.begin(); one != rows.end(); ++one)
