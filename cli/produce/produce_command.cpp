@@ -269,6 +269,8 @@ partition_id produce_run::place_keyless(const client::new_record& record) {
 
 void produce_run::take_delivery(const client::delivery& done) {
   if (!done.is_written()) {
+    if (failed_ == 0 && done.what == errc::timed_out) // a full disk holds a write that it has taken, without an error
+      name_sick_brokers();
     auto why = failure_text(done);
     for (std::uint32_t i = 0; i < done.count; ++i)
       name_line(failed_, done.first_id + i, why);

@@ -287,12 +287,13 @@ void delivery_queue::back_off(std::int64_t now_ms, errc why) {
 }
 
 void delivery_queue::expire(std::int64_t now_ms) {
-  auto overdue = [&](auto& e) {
-    return e.in_flight && (e.batch.deadline_ms <= now_ms || e.sent_at_ms + rules_.request_timeout_ms <= now_ms);
-  };
+  auto is_unanswered = [&](auto& e) { return e.in_flight && e.sent_at_ms + rules_.request_timeout_ms <= now_ms; };
+  auto overdue = [&](auto& e) { return is_unanswered(e) || (e.in_flight && e.batch.deadline_ms <= now_ms); };
   if (in_flight_ > 0 && std::any_of(queue_.begin(), queue_.end(), overdue)) {
+    // A retry that its batch's deadline has cut short says nothing against the error before it.
+    const auto keeps_error = !hindrance_.empty() && std::ranges::none_of(queue_, is_unanswered);
     lost();
-    back_off(now_ms, errc::timed_out);
+    back_off(now_ms, keeps_error ? errc::none : errc::timed_out);
   }
   std::string why = "delivery_timeout_ms expired";
   if (!hindrance_.empty())

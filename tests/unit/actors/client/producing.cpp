@@ -289,6 +289,23 @@ CAF_TEST(what is over its deadline says what stood in the way) {
   CAF_CHECK_EQUAL(why(), "delivery_timeout_ms expired; last error: the partition has no reachable leader");
 }
 
+CAF_TEST(a retry that is in flight at the deadline does not hide the last error) {
+  options.delivery_timeout_ms = 1'000;
+  options.request_timeout_ms = 900;
+  cluster.create("t", 1);
+  auto producer = start();
+  cluster.log("t").refuse = std::deque<errc>(100, errc::no_space);
+  send(producer, listener(box), 0, 1);
+  settle();
+  pass(300);
+  cluster.log("t").refuse.clear();
+  cluster.log("t").holds = true;
+  pass(800);
+  CAF_REQUIRE_EQUAL(cluster.log("t").held.size(), 1u);
+  CAF_REQUIRE_EQUAL(box->deliveries.size(), 1u);
+  CAF_CHECK_EQUAL(box->deliveries[0].what.detail, "delivery_timeout_ms expired; last error: the disk is full");
+}
+
 CAF_TEST(an unknown topic is created if that is wanted) {
   options.allow_auto_create_topics = true;
   options.auto_create_partitions = 3;
