@@ -20,11 +20,16 @@ constexpr std::uint64_t marked_ahead_part = 8;
 
 /// Also those without an entry, such as one that many starts have filled with seals. If it stayed while later files are
 /// recycled, the next start would take the gap for a loss.
-void open_files_up_to(journal_file_number last, const file_system& fs, const std::string& directory,
-                      journal_ledger& ledger) {
-  for (auto number = ledger.files() == 0 ? last : ledger.newest() + 1; number <= last; ++number)
-    if (number == last || fs.exists(directory + '/' + journal_file_name(number)).value_or(false))
+result<void> open_files_up_to(journal_file_number last, const file_system& fs, const std::string& directory,
+                              journal_ledger& ledger) {
+  for (auto number = ledger.files() == 0 ? last : ledger.newest() + 1; number <= last; ++number) {
+    auto exists = number == last ? result<bool>{true} : fs.exists(directory + '/' + journal_file_name(number));
+    if (!exists)
+      return fail(std::move(exists));
+    if (*exists)
       ledger.open_file(number);
+  }
+  return {};
 }
 
 } // namespace
@@ -62,15 +67,19 @@ result<journal::opened> journal::open(file_system& fs, journal_options options, 
   std::unique_ptr<journal> log{new journal(fs, std::move(options))};
   if (auto made = make_directories_of(fs, journal_mark_path(log->options_.directory)); !made)
     return fail(std::move(made));
+  result<void> listed;
   auto found = scan_journal(fs, log->options_, [&](journal_file_number file, const journal_entry& entry) {
-    open_files_up_to(file, fs, log->options_.directory, log->ledger_);
+    if (listed)
+      listed = open_files_up_to(file, fs, log->options_.directory, log->ledger_);
+    if (!listed)
+      return;
     log->note_entry(entry.partition, entry.base_offset, entry.next_offset);
     log->last_with_entries_ = file;
     replay(entry);
   });
   if (!found)
     return fail(std::move(found));
-  if (auto adopted = log->adopt(*found); !adopted)
+  if (auto adopted = listed.and_then([&] { return log->adopt(*found); }); !adopted)
     return fail(std::move(adopted));
   found->report.direct = log->direct_;
   return opened{std::move(log), std::move(found->report)};
@@ -143,8 +152,7 @@ result<void> journal::begin(const journal_scan& found) {
       position_ = current_.size_bytes;
   }
   direct_ = current_.handle->is_direct();
-  open_files_up_to(current_.number, fs_, options_.directory, ledger_);
-  return {};
+  return open_files_up_to(current_.number, fs_, options_.directory, ledger_);
 }
 
 // --- groups ---
