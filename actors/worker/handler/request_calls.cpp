@@ -86,20 +86,32 @@ std::string twin_row(const call_settings& settings, const std::string& row) {
   return row.ends_with('\n' + first) ? row.substr(0, row.size() - first.size()) : row;
 }
 
+struct attempt_row {
+  std::string key;
+  bool is_shared = false; ///< it names no caller or no scope, so another value in it may be another sender's
+};
+
+/// Where an earlier attempt may be stored, beginning with the row in which a first attempt is stored.
+std::vector<attempt_row> attempt_rows(const call_settings& settings, const std::string& row) {
+  if (may_return_to_0_9(settings))
+    return {{without_scope(row)}};
+  std::vector<attempt_row> rows{{row}};
+  const auto twin = twin_row(settings, row);
+  for (auto& other : std::to_array<attempt_row>(
+           {{twin}, {without_caller(row), true}, {without_caller(twin), true}, {without_scope(row), true}}))
+    if (!std::ranges::contains(rows, other.key, &attempt_row::key))
+      rows.push_back(std::move(other));
+  return rows;
+}
+
 /// The row of an earlier attempt of the current record, or else the one for this attempt.
-std::pair<std::string, std::optional<stored_request>> find_attempt(call_state& state, std::string row) {
-  auto twin = twin_row(state.settings, row);
-  if (may_return_to_0_9(state.settings)) {
-    row = without_scope(row);
-    twin = row;
-  }
-  // Under a row without a caller or a scope, another value may be another sender's.
-  const std::array rows{row, twin, without_caller(row), without_caller(twin), without_scope(row)};
-  for (auto one = rows.begin(); one != rows.end(); ++one)
-    if (auto found = std::find(rows.begin(), one, *one) == one ? find_request(state.stores, *one) : std::nullopt;
-        found && (*one == row || *one == twin || found->digest == digest_of(*state.record)))
-      return {*one, std::move(found)};
-  return {std::move(row), std::nullopt};
+std::pair<std::string, std::optional<stored_request>> find_attempt(call_state& state, const std::string& row) {
+  auto rows = attempt_rows(state.settings, row);
+  for (auto& [key, is_shared] : rows)
+    if (auto found = find_request(state.stores, key);
+        found && (!is_shared || found->digest == digest_of(*state.record)))
+      return {std::move(key), std::move(found)};
+  return {std::move(rows.front().key), std::nullopt};
 }
 
 /// The header is part of the record's text, so the warning repeats it only if the definition has that name too.
@@ -247,10 +259,9 @@ std::string request_row_of(const call_settings& settings, const message& input, 
 }
 
 bool may_be_repeat(call_state& state, const std::string& row) {
-  const auto is_stored = [&](const std::string& key) { return state.stores.table(request_table).find(key) != nullptr; };
-  const auto twin = twin_row(state.settings, row);
-  return std::ranges::any_of(std::array{row, twin, without_caller(row), without_caller(twin), without_scope(row)},
-                             is_stored);
+  return std::ranges::any_of(attempt_rows(state.settings, row), [&](const attempt_row& one) {
+    return state.stores.table(request_table).find(one.key) != nullptr;
+  });
 }
 
 /// The sender chooses the topic, so it must not reach one for which only the actor has the permission.
@@ -280,10 +291,10 @@ request_kind admit_request(call_state& state, context& in) {
   }
   if (state.settings.actors && !state.settings.has_stores && input.header(idempotency_header))
     state.warn_once("it has no stores, so it handles a record with a repeated idempotency key again");
-  auto row = request_row_of(state.settings, input, *state.stored_record);
+  const auto row = request_row_of(state.settings, input, *state.stored_record);
   if (row.empty())
     return request_kind::fresh;
-  auto [key, earlier] = find_attempt(state, std::move(row));
+  auto [key, earlier] = find_attempt(state, row);
   if (!earlier) {
     require_request_room(state);
     state.idempotent_key = std::move(key);
