@@ -49,14 +49,13 @@ void add_reset(CLI::App& group, invocation& chosen) {
 struct queue_replay_plan {
   admin_client::partition_offsets until; ///< as in replay_report
   std::set<std::string> other_groups;    ///< that would get the selected jobs
-  std::set<std::string> compacted_topics{};
+  std::vector<std::string> overwrite_warnings;
 
   operations::discard_list warnings() const {
     operations::discard_list all;
     for (const auto& other : other_groups)
       all.push_back("group '" + other + "' reads the same topic, so its Kafka clients get the jobs a second time");
-    for (const auto& topic : compacted_topics)
-      all.push_back("topic '" + topic + "' is compacted, so a job replaces any later record of its key");
+    all.append_range(overwrite_warnings);
     return all;
   }
 };
@@ -65,18 +64,10 @@ result<queue_replay_plan> plan_queue_replay(const replay_arguments& arguments, a
   auto preview = arguments.options;
   preview.only_checks = true;
   return operations::replay_queue_letters(client, arguments.name, preview).and_then([&](const auto& letters) {
-    return operations::other_readers(client, arguments.name, letters.written_topics)
-        .and_then([&](const auto& others) -> result<queue_replay_plan> {
-          queue_replay_plan plan{letters.until, others};
-          for (const auto& topic : letters.written_topics) {
-            const auto is_compacted = operations::is_compacted_topic(client, topic);
-            if (!is_compacted && admin_requests::is_unavailable(is_compacted.error()))
-              return std::unexpected{is_compacted.error()};
-            if (is_compacted.value_or(false))
-              plan.compacted_topics.insert(topic);
-          }
-          return plan;
-        });
+    return operations::other_readers(client, arguments.name, letters.written_topics).transform([&](const auto& others) {
+      return queue_replay_plan{letters.until, others,
+                               operations::job_overwrite_warnings(client, letters.written_topics)};
+    });
   });
 }
 

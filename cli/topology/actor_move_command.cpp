@@ -135,13 +135,10 @@ bool has_letters_to_send(const replay_arguments& arguments, admin_client& admin)
 }
 
 operations::discard_list overwrite_warnings(const replay_arguments& arguments, admin_client& admin) {
-  const auto places = operations::overwritten_by_replay(admin, arguments.name);
-  if ((places && places->empty()) || !has_letters_to_send(arguments, admin))
-    return {};
-  if (!places)
-    return {"It is unknown whether the records overwrite later ones: " + places.error().detail};
-  return {"The records reach " + strings::join(*places, ", ")
-          + ". Where only one row is kept for each key, a replayed record overwrites any later one."};
+  auto warnings = operations::letter_overwrite_warnings(admin, arguments.name);
+  if (!warnings.empty() && !has_letters_to_send(arguments, admin))
+    warnings.clear();
+  return warnings;
 }
 
 void warn_of_late_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {

@@ -66,9 +66,13 @@ result<void> review_waiting_copies(admin_client& admin, const topology::desired_
         && (before.is_queue() || before.may_have_letters());
     const auto shrinks = input_partitions(after, desired, actual) < input_partitions(before, desired, actual);
     for (const auto& checked : {moves_letters ? mark_abandoned_letters(admin, before, what) : result<void>{},
-                                shrinks ? refuse_stranded_replays(admin, name, planned) : result<void>{}})
+                                shrinks ? refuse_stranded_replays(admin, name, planned) : result<void>{}}) {
       if (!checked && admin_requests::is_unavailable(checked.error()))
         return checked;
+      if (!checked && checked.error() == errc::permission_denied)
+        what.discard("dead letters or replayed records may be left behind, which cannot be checked: "
+                     + checked.error().detail);
+    }
   }
   return {};
 }

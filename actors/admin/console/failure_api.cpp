@@ -4,6 +4,7 @@
 #include "actors/admin/console/confirmation.hpp"
 #include "actors/admin/shown_record.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/queue_readers.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -112,6 +113,9 @@ result<json> post_letters(api_call& call) {
       return std::unexpected{others.error()};
     out["other_groups"] = *others;
   }
+  if (options.only_checks && !Skips && report->sendable() > 0)
+    out["overwrites"] = is_queue ? operations::job_overwrite_warnings(call.admin, report->written_topics)
+                                 : operations::letter_overwrite_warnings(call.admin, arguments.text("name"));
   if (options.only_checks) {
     const auto digest = digest_of(out); // without has_more, which concerns other letters
     out["plan"]["digest"] = digest;

@@ -1,11 +1,30 @@
 #include "actors/operations/actor/repeats.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
-#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
 namespace troupe::operations {
+
+namespace {
+
+std::string overwrite_warning(const std::string& place) {
+  return place + ", so a replayed record overwrites any later one of its key";
+}
+
+std::optional<std::string> compaction_warning(admin_client& admin, const std::string& topic) {
+  const auto is_compacted = is_compacted_topic(admin, topic);
+  if (!is_compacted && is_compacted.error() != errc::not_found
+      && is_compacted.error() != errc::unknown_topic_or_partition)
+    return "if topic '" + topic
+           + "' is compacted, a replayed record overwrites any later one of its key; its configs cannot be read: "
+           + is_compacted.error().detail;
+  if (is_compacted.value_or(false))
+    return overwrite_warning("topic '" + topic + "' is compacted");
+  return std::nullopt;
+}
+
+} // namespace
 
 result<std::vector<repeat_receiver>> receivers_of(admin_client& admin, const std::string& name) {
   return admin_requests::list_actors(admin).transform([&](const admin_requests::actors_by_name& actors) {
@@ -29,10 +48,10 @@ result<bool> is_compacted_topic(admin_client& admin, const std::string& topic) {
   });
 }
 
-result<std::vector<std::string>> overwritten_by_replay(admin_client& admin, const std::string& name) {
+std::vector<std::string> letter_overwrite_warnings(admin_client& admin, const std::string& name) {
   const auto listed = admin_requests::list_actors(admin);
   if (!listed)
-    return std::unexpected{listed.error()};
+    return {"it is unknown whether the records overwrite later ones: " + listed.error().detail};
   const auto& actors = *listed;
   std::set<std::string> found;
   std::set<std::string> reached{name};
@@ -43,21 +62,26 @@ result<std::vector<std::string>> overwritten_by_replay(admin_client& admin, cons
       continue;
     const auto traits = read_traits(admin, actor->second);
     if (writes_rows(traits))
-      found.insert("actor '" + actor->first + '\'');
+      found.insert(overwrite_warning("actor '" + actor->first + "' keeps one row for each key"));
     if (!traits.is_stateless) // its outputs come from its state, which has the newer inputs too
       continue;
     for (const auto& output : actor->second.outputs) {
-      const auto is_compacted = is_compacted_topic(admin, output);
-      if (!is_compacted && admin_requests::is_unavailable(is_compacted.error()))
-        return std::unexpected{is_compacted.error()};
-      if (is_compacted.value_or(false))
-        found.insert("topic '" + output + '\'');
+      if (auto warning = compaction_warning(admin, output))
+        found.insert(std::move(*warning));
       for (const auto& [other, reader] : actors)
         if (std::ranges::contains(reader.inputs, output) && reached.insert(other).second)
           unvisited.push_back(other);
     }
   }
-  return std::vector(found.begin(), found.end());
+  return {found.begin(), found.end()};
+}
+
+std::vector<std::string> job_overwrite_warnings(admin_client& admin, const std::set<std::string>& topics) {
+  std::vector<std::string> warnings;
+  for (const auto& topic : topics)
+    if (auto warning = compaction_warning(admin, topic))
+      warnings.push_back(std::move(*warning));
+  return warnings;
 }
 
 } // namespace troupe::operations

@@ -3,6 +3,8 @@
 
 #include <troupe/admin.hpp>
 
+#include <set>
+
 namespace troupe::operations {
 
 struct repeat_receiver {
@@ -15,8 +17,10 @@ result<std::vector<repeat_receiver>> receivers_of(admin_client& admin, const std
 
 result<bool> is_compacted_topic(admin_client& admin, const std::string& topic);
 
-/// The sinks and compacted topics in which an old input of the actor may replace the result of a newer one, each as
-/// "actor 'NAME'" or "topic 'NAME'". It leaves out those that the user may not see.
-result<std::vector<std::string>> overwritten_by_replay(admin_client& admin, const std::string& name);
+/// Names the sinks and compacted topics in which a replayed letter of the actor may replace the result of a newer
+/// input. What cannot be checked is named too.
+std::vector<std::string> letter_overwrite_warnings(admin_client& admin, const std::string& name);
+/// The same for the topics to which a queue's replay writes.
+std::vector<std::string> job_overwrite_warnings(admin_client& admin, const std::set<std::string>& topics);
 
 } // namespace troupe::operations

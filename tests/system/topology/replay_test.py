@@ -66,6 +66,8 @@ def a_replay_asks_before_it_overwrites_the_newer_values_of_a_compacted_topic(bro
     make_letters(broker, "latest", STATELESS)
     broker.run("topic", "alter", "latest-out", "--option", "cleanup.policy=compact", "--yes")
     check_contains(broker.refused("actor", "replay", "latest"), "topic 'latest-out'", "--yes")
+    preview = console_api.Console(broker.admin_port)("letters/replay", name="latest", dry_run=True)
+    check_contains(str(preview["overwrites"]), "topic 'latest-out' is compacted")
     check_contains(broker.run("actor", "replay", "latest", "--yes").out, f"sent {len(KEYS)} dead letters")
 
 
@@ -420,6 +422,8 @@ def a_replayed_job_changes_no_table_and_asks_before_it_replaces_a_value(broker):
     broker.run("consume", "prices", "--queue", "-g", "notify", "-e", "--acknowledge", "reject")
     broker.produce("prices", ["tea:200"], "--key-separator", ":")
     expect(lambda: "is compacted" in broker.run("group", "replay", "notify", code=None).text, True, "the question")
+    preview = console_api.Console(broker.admin_port)("letters/replay", name="notify", queue=True, dry_run=True)
+    check_contains(str(preview["overwrites"]), "topic 'prices' is compacted")
     broker.run("group", "replay", "notify", "--yes")
     script = "function handle(record) troupe.send('@-out', record.key, troupe.lookup('prices', 'tea')) end"
     deploy(broker, "pricing", script, 'tables = ["prices"]', is_broken=False)

@@ -11,7 +11,7 @@ import { preview, RecordDialog } from "../records/record.js";
 
 const POLL_MS = 10000;
 
-/** @typedef {{count: number, passed: number, warnings: string[], has_more: boolean, other_groups?: string[]}} Report */
+/** @typedef {{count: number, passed: number, warnings: string[], has_more: boolean, other_groups?: string[], overwrites?: string[]}} Report */
 
 /** @param {string} name @param {boolean} isQueue */
 export const failuresUrl = (name, isQueue) => pageUrl(isQueue ? "queue-failures" : "actor-failures", { name });
@@ -39,6 +39,7 @@ function lettersAction(subject, label, letter) {
       h("p", null, `${letters(report)} would be ${isSkip ? "skipped" : "sent back"}.`),
       report.has_more && note("More may be waiting. Repeat this for them, or use the command line."),
       report.other_groups?.length ? warning(`Kafka clients in these groups read the same topic, and would get the jobs a second time: ${report.other_groups.join(", ")}.`) : null,
+      ...(report.overwrites ?? []).map(text => warning(`Newer data may be lost: ${text}.`)),
       !isSkip && report.passed > 0 && note(`${plural(report.passed, "other")} cannot be replayed, and would be skipped.`)],
     isPossible: (/** @type {Report} */ report) => report.count + report.passed > 0,
     done: (/** @type {Report} */ report) =>
