@@ -15,7 +15,8 @@ namespace {
 
 bool may_define_actors(const permissions& client) { return client.has(acl_operation::alter, acl_resource::cluster); }
 
-bool may_read_records_of(const permissions& client, const std::string& name) {
+bool may_read_records_of(const permissions& client, const worker::instance_status& instance) {
+  const auto& name = instance.actor;
   const auto* configs = client.image().actors().find(name);
   if (configs == nullptr)
     return false;
@@ -25,7 +26,8 @@ bool may_read_records_of(const permissions& client, const std::string& name) {
   auto topics = actor->inputs.empty() ? actor->outputs : actor->inputs;
   if (topics.empty() && !may_define_actors(client)) // it may write to any topic
     return false;
-  topics.insert(topics.end(), actor->tables.begin(), actor->tables.end());
+  topics.append_range(actor->tables);
+  topics.append_range(instance.quoted_topics);
   // Its state, its open calls and its replayed letters may be of a former input.
   for (const auto role :
        {metadata::topic_role::changelog, metadata::topic_role::repartition, metadata::topic_role::replay})
@@ -45,7 +47,7 @@ std::vector<worker::node_report> disclosed_reports(const operation_context& cont
   const permissions client{context, wire::api_key::describe_configs};
   for (auto& report : reports)
     for (auto& status : report.instances)
-      if (status.quoted != worker::quoted_errors{} && !may_read_records_of(client, status.actor))
+      if (status.quoted != worker::quoted_errors{} && !may_read_records_of(client, status))
         status.quoted = {};
   return reports;
 }

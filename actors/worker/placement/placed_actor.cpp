@@ -314,6 +314,8 @@ private:
   void add_instance(std::int32_t number, client::partition_set partitions) {
     const auto& definition = actor_->definition;
     instance_status status{.actor = definition.name, .instance = number, .version = actor_->version()};
+    status.quoted_topics = definition.inputs;
+    status.quoted_topics.append_range(definition.tables);
     if (definition.retiring)
       status.retiring_epoch = definition.restart_epoch;
     auto history = make_history(definition, actor_->statuses->add(status));

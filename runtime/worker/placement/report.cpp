@@ -81,7 +81,7 @@ void to_json(nlohmann::json& out, const instance_status& status) {
   if (status.retiring_epoch)
     out.update({{"retiring_epoch", *status.retiring_epoch}, {"is_retired", status.is_retired}});
   if (status.quoted != quoted_errors{})
-    out["quoted"] = status.quoted;
+    out.update({{"quoted", status.quoted}, {"quoted_topics", status.quoted_topics}});
 }
 
 void from_json(const nlohmann::json& in, instance_status& status) {
@@ -123,6 +123,7 @@ void from_json(const nlohmann::json& in, instance_status& status) {
     status.retiring_epoch = in.at("retiring_epoch").get<std::int64_t>();
   status.is_retired = in.value("is_retired", false);
   status.quoted = in.value("quoted", quoted_errors{});
+  status.quoted_topics = in.value("quoted_topics", std::vector<std::string>{});
 }
 
 void to_json(nlohmann::json& out, const node_report& report) {

@@ -92,6 +92,8 @@ struct instance_status {
   bool is_retired = false; ///< retire() has returned true; that is committed once the instance has stopped
 
   quoted_errors quoted{}; ///< job::status() and test_cluster::instances() have these in last_error and call_error
+  /// The inputs and tables that the instance was started with, which a newer definition may no longer name.
+  std::vector<std::string> quoted_topics{};
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };

@@ -1,6 +1,7 @@
 """Plants markers in records and secrets, and searches every command, page, log and bundle for them."""
 
 import base64
+import concurrent.futures
 import json
 import pathlib
 import re
@@ -205,6 +206,47 @@ def only_readers_see_record_text_and_no_user_sees_secrets():
         check_contains(watched["actor describe notify"], "/hook?(hidden)", "X-Plain: (hidden)")
         check_absent(site.outputs("admin") | {"apply": site.applied}, SECRET)
         check_absent(site.shared_outputs(), RECORD, SECRET)
+
+
+MERGER = """
+topic = [{name = "cards"}, {name = "open"}, {name = "out"}]
+[[actor]]
+name = "merger"
+type = "lua"
+inputs = ["open", "cards"]
+outputs = ["out"]
+options.script = "function handle(record) error(record.key) end"
+"""
+
+
+@cases.case
+def an_error_about_a_removed_input_stays_hidden():
+    with Service(echo) as service, Site(service) as site:
+        site.allow("monitor", "--topic", "open", "--operation", "read")
+        site.file.write_text(MERGER)
+        site.run("admin", "apply", site.file, "--yes")
+        site.send_record()
+        expect(lambda: RECORD in site.page("admin", "/v2/actor?name=merger"), True, "the error", 30)
+        site.file.write_text(MERGER.replace('["open", "cards"]', '["open"]'))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            applied = pool.submit(site.run, "admin", "apply", site.file, "--yes")
+            while not applied.done() or RECORD in site.page("admin", "/v2/actor?name=merger"):
+                check_absent({"page": site.page("monitor", "/v2/actor?name=merger")}, RECORD)
+            applied.result()
+
+
+@cases.case
+def a_user_who_may_not_check_a_risk_is_asked():
+    with Service(echo) as service, Site(service) as site:
+        site.file.write_text(MERGER + 'dead_letter_topic = "failed"\nmax_attempts = 1')
+        site.run("admin", "apply", site.file, "--yes")
+        site.send_record()
+        expect(lambda: "merger" in site.run("admin", "actor", "replay", "merger", "--dry-run").out, True, "the letter")
+        site.allow("reader", "--topic", "*", "--group", "*", "--transactional-id", "*", "--operation", "all")
+        site.allow("reader", "--topic", "out", "--operation", "describe-configs", "--deny")
+        check_contains(site.run("reader", "actor", "replay", "merger", code=1).err, "if topic 'out' is compacted")
+        site.file.write_text(site.file.read_text().replace('["open", "cards"]', '["open"]'))
+        check_contains(site.run("monitor", "plan", site.file).text, "[DISCARDS DATA]", "cannot be checked")
 
 
 @cases.case

@@ -16,9 +16,10 @@ CAF_TEST(record text stays out of the summary when texts are joined) {
 }
 
 CAF_TEST(a report carries record text apart until it is revealed) {
-  instance_status status;
+  instance_status status{.quoted_topics = {"cards"}};
   set_last_error(status, diagnostic{"it has failed", "4111"});
   const auto report = decode_report(encode_report({.instances = {status}})).value();
+  CAF_CHECK(report.instances.at(0) == status);
   CAF_CHECK(report.instances.at(0).last_error.starts_with("it has failed"));
   CAF_CHECK_EQUAL(with_record_text({report}).at(0).instances.at(0).last_error, "4111");
 }
