@@ -32,10 +32,9 @@ SUPPRESSIONS = pathlib.Path(__file__).resolve().with_name("suppressions.txt")
 MANY_CPUS = load.PROGRAMS.with_name("races") / "races-many-cpus.so"
 
 
-def make_cluster(service):
-    brokers = cluster.Cluster(
-        process.workdir("races"), settings=SETTINGS | {"allowed_urls": f'"{service.url}"'}, admin=True
-    )
+def make_cluster(service, files):
+    allowed = {"allowed_urls": f'"{service.url}"', "file_directories": f'["{files}"]'}
+    brokers = cluster.Cluster(process.workdir("races"), settings=SETTINGS | allowed, admin=True)
     for member in brokers.members:
         member.web = web_client.Web(brokers.fresh_port())
         member.lines.append(f'http_listener = "127.0.0.1:{member.web.port}"')
@@ -106,7 +105,8 @@ def exercise(brokers, workloads):
 
 def main():
     service = mock_service.Service(lambda _: (200, {}, ""))
-    brokers = make_cluster(service)
+    files = pathlib.Path(process.workdir("files"))
+    brokers = make_cluster(service, files)
     # The thread sanitizer lets the processes go on after a report, so that one run shows them all.
     log_path = f"log_path={brokers.folder}/report"
     os.environ["TSAN_OPTIONS"] = f"{log_path} exitcode=0 second_deadlock_stack=1 suppressions={SUPPRESSIONS}"
@@ -120,6 +120,7 @@ def main():
             threads = process.cpu_ns_by_thread(brokers.members[0].pid)
             check("worker-14" in threads, f"the node does not have the threads for 16 CPUs: {sorted(threads)}")
             workloads = [ServiceWorkload(brokers), loads.RestoreLoad(brokers), loads.BacklogLoad(brokers, service)]
+            workloads.append(loads.FileLoad(brokers, files))
             with loads.HttpLoad(brokers) as requests:
                 exercise(brokers, [*workloads, requests, loads.JobLoad(brokers), loads.StorageLoad(brokers)])
     finally:

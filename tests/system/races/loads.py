@@ -112,6 +112,55 @@ class BacklogLoad:
         return f"{len(self.keys)} timers"
 
 
+class FileLoad:
+    """Lines of a file pass a delay and a script with state, and end in files. They are traced and repaired."""
+
+    TOPOLOGY = """
+    topic = [{name = "lines", partitions = 2}, {name = "due-lines", partitions = 2}, {name = "line-counts"}]
+    actor = [
+      {name = "reader", type = "file_source", outputs = ["lines"], options.path = "app.log"},
+      {name = "later", type = "delay", inputs = ["lines"], outputs = ["due-lines"], options.after = "1s"},
+      {name = "lake", type = "file_sink", inputs = ["due-lines"], options = {directory = "lake", roll = "2s"}},
+      {name = "tally", type = "lua", inputs = ["due-lines"], outputs = ["line-counts"], options.script = "SCRIPT"}]
+    """
+    SCRIPT = (
+        "function handle(record, state) state.n = (state.n or 0) + 1 troupe.send('line-counts', record.key, state) end"
+    )
+
+    def __init__(self, brokers, folder):
+        self.brokers, self.folder, self.count = brokers, folder, 0
+        self.advance()
+        apply(brokers, "files", self.TOPOLOGY.replace("SCRIPT", self.SCRIPT))
+
+    def advance(self):
+        with (self.folder / "app.log").open("a") as log:
+            log.writelines(f"{number}\n" for number in range(self.count, self.count + 50))
+        self.count += 50
+
+    def await_tally(self):
+        def tally():
+            return self.brokers.run("actor", "get", "tally", "app.log", code=None, deadline_s=120).out.strip()
+
+        process.wait_until(lambda: tally() == f'{{"n":{self.count}}}', 180, "the count of lines", step_s=0.5)
+
+    def administer(self):
+        self.await_tally()
+        check(self.brokers.command("trace", "line-counts", "--key", "app.log"), "the trace is empty")
+        self.brokers.command("actor", "reset", "tally", "--key", "app.log", "--yes")
+
+    def stored_lines(self):
+        files = self.folder.glob("lake/**/*.jsonl.gz")
+        return sorted(
+            json.loads(line)["value"] for file in files for line in gzip.decompress(file.read_bytes()).splitlines()
+        )
+
+    def finish(self):
+        self.await_tally()
+        process.wait_until(lambda: len(self.stored_lines()) >= self.count, 180, "all lines in files", step_s=0.5)
+        check_equal(self.stored_lines(), list(range(self.count)), "the lines in the files")
+        return f"{self.count} lines in files"
+
+
 class JobLoad:
     """Workers with several jobs at a time. Each job that ends in 7 fails its first run."""
 
