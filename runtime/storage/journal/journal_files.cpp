@@ -229,6 +229,11 @@ result<std::size_t> journal::release() {
 /// Gives the file its next life: under a new number, so that nothing in it counts any more. Should that fail, `which`
 /// says what its name is.
 result<void> journal::recycle(journal_file_number& which) {
+  auto exists = fs_.exists(path_of(which));
+  if (!exists)
+    return fail(std::move(exists));
+  if (!*exists) // an earlier call has removed it, and could not sync that
+    return fs_.sync_directory(options_.directory);
   auto left = left_early_.extract(which);
   // A power cut may keep a later change of the directory and undo this one, which would leave a gap between the files.
   if (files_in_all() >= options_.files_max)

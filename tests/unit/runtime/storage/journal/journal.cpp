@@ -397,6 +397,20 @@ CAF_TEST(a smaller number of files takes effect at the next start) {
   CAF_CHECK_EQUAL(test::count_journal_files(fs, options.directory), 2u);
 }
 
+CAF_TEST(the removal of a surplus file is finished after a temporary failure) {
+  for (int i = 0; i < 8; ++i)
+    commit(6 * block_size_bytes);
+  options.files_max = 2;
+  restart();
+  log->checkpointed(test::journal_partition(0), offset{next});
+  fs.fail_always("sync_directory", options.directory, errc::busy);
+  const auto released = log->release();
+  CAF_REQUIRE(!released && released.error() == errc::busy);
+  fs.clear_failures();
+  CAF_CHECK(log->release());
+  CAF_CHECK_EQUAL(test::count_journal_files(fs, options.directory), 2u);
+}
+
 CAF_TEST(a file that is left early comes back whole and is recycled once it is flushed) {
   std::vector all{commit(100), commit(100, 1)};
   CAF_REQUIRE(log->begin_next_file());
