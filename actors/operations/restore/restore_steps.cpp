@@ -36,6 +36,8 @@ result<bool> create_restored_topic(admin_client& admin, const restore_plan& plan
   // A node or a client may have created an empty topic since the plan was made, or added partitions to one.
   for (int attempt = 0; !created && created.error() == errc::topic_already_exists; ++attempt) {
     const auto origin = restored_from(admin, topic.name);
+    if (!origin && admin_requests::is_unavailable(origin.error())) // other errors are those of lagging metadata
+      return std::unexpected{origin.error()};
     if (origin == topic.configs.at(std::string{restored_from_key}))
       return attempt > 0;
     const auto may_replace = origin.value_or("").empty() && !metadata::traits_of(topic.name).gives_out_ids;

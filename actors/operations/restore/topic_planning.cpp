@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/snapshot_writer.hpp"
 
@@ -108,17 +109,22 @@ void judge_topic(const restore_source& source, const stored_topic& stored, const
   if (target && target->topics.contains(topic.name) && !topic.replaces_unused) {
     auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
     topic.action = is_ours ? topic_action::resume : topic_action::conflict;
-    if (const auto unchecked = target->unchecked_topics.find(topic.name); unchecked != target->unchecked_topics.end())
-      plan.problems.push_back("topic '" + topic.name + "' already exists and is left as it is, because it cannot be "
-                              + "checked for records: " + unchecked->second);
-    else if (!is_ours
-             && !(target->schemas && metadata::traits_of(topic.source_name).gives_out_ids)) // it is compared instead
+    if (const auto unchecked = target->unchecked_topics.find(topic.name); unchecked != target->unchecked_topics.end()) {
+      // The end of this run would release it, and a waiting producer would then make it irreplaceable.
+      const auto is_held = target->held_entries.contains(metadata::held_topic_entry(topic.name));
+      (is_held ? plan.blockers : plan.problems)
+          .push_back("topic '" + topic.name + "' already exists and is left as it is, because it cannot be "
+                     + "checked for records: " + unchecked->second);
+    } else if (!is_ours
+               && !(target->schemas
+                    && metadata::traits_of(topic.source_name).gives_out_ids)) { // it is compared instead
       plan.problems.push_back("topic '" + topic.name
                               + (target->topics.at(topic.name).empty()
                                      ? "' already exists and is left as it is"
                                      : "' already exists, from an earlier restore of another backup")
                               + ": delete it, or use --topic " + topic.source_name
                               + (plan.choices.is_deleted ? " --deleted" : "") + " --as NAME");
+    }
     return;
   }
   for (const auto& folder : folders_of(source.stored, stored))

@@ -3,6 +3,7 @@
 #include "actors/operations/restore/source_choice.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_state.hpp"
+#include "runtime/metadata/restore_holds.hpp"
 #include "tests/unit/cli/stored_source.hpp"
 
 using namespace troupe;
@@ -152,6 +153,10 @@ CAF_TEST(only a topic that is known never to have had a record is replaced) {
   CAF_CHECK(topic_in(plan(), "orders").action == topic_action::conflict);
   target.unchecked_topics["orders"] = "it has no leader";
   CAF_CHECK(mentions(plan().problems, "cannot be checked for records: it has no leader"));
+  CAF_CHECK(!mentions(plan().blockers, "cannot be checked"));
+  target.held_entries[metadata::held_topic_entry("orders")] = "troupe restore";
+  CAF_CHECK(mentions(plan().blockers, "cannot be checked for records: it has no leader"));
+  target.held_entries.clear();
   target.unchecked_topics.clear();
   target.unused_topics = {"orders"};
   const auto made = plan();
