@@ -13,6 +13,7 @@
 #include "actors/worker/placement/table_loaders.hpp"
 #include "actors/worker/placement/topic_setup.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/state/state_version.hpp"
 
 #include <spdlog/spdlog.h>
@@ -315,6 +316,8 @@ private:
     const auto& definition = actor_->definition;
     instance_status status{.actor = definition.name, .instance = number, .version = actor_->version()};
     status.quoted_topics = definition.inputs;
+    for (const auto role : metadata::topic_roles) // these record their own sources
+      std::erase(status.quoted_topics, metadata::owned_topic(definition.name, role));
     status.quoted_topics.append_range(definition.tables);
     if (definition.retiring)
       status.retiring_epoch = definition.restart_epoch;
