@@ -127,17 +127,22 @@ result<metadata::actor_definition> find_actor(admin_client& admin, const std::st
   return actors->at(name);
 }
 
+result<metadata::actor_configs> find_actor_configs(admin_client& admin, const std::string& name,
+                                                   const std::vector<std::string>& keys) {
+  return describe_actor_resources(admin, {name}, keys).transform([&](auto&& described) { return described[name]; });
+}
+
 result<std::int64_t> find_incarnation(admin_client& admin, const std::string& name) {
   const std::string key{metadata::actor_incarnation_key};
-  return describe_actor_resources(admin, {name}, std::vector{key}).transform([&](auto&& described) {
-    return strings::to_number<std::int64_t>(described[name][key]).value_or(0);
+  return find_actor_configs(admin, name, {key}).transform([&](auto&& configs) {
+    return strings::to_number<std::int64_t>(configs[key]).value_or(0);
   });
 }
 
 result<metadata::actor_configs> find_version_stamp(admin_client& admin, const std::string& name) {
   const std::vector keys{std::string{metadata::actor_version_key}, std::string{metadata::actor_version_time_key},
                          std::string{metadata::actor_version_principal_key}};
-  return describe_actor_resources(admin, {name}, keys).transform([&](auto&& described) { return described[name]; });
+  return find_actor_configs(admin, name, keys);
 }
 
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name) {

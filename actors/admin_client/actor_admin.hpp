@@ -18,6 +18,9 @@ result<std::vector<worker::node_report>> list_workers(admin_client& admin);
 result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name);
 /// actor_definition::incarnation, which the functions above leave at 0.
 result<std::int64_t> find_incarnation(admin_client& admin, const std::string& name);
+/// Likewise the stored configs with these keys. Empty for an actor that does not exist.
+result<metadata::actor_configs> find_actor_configs(admin_client& admin, const std::string& name,
+                                                   const std::vector<std::string>& keys);
 /// Likewise the configs of its version. Empty for version 0.
 result<metadata::actor_configs> find_version_stamp(admin_client& admin, const std::string& name);
 

@@ -4,6 +4,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/operations/actor/actor_configuration.hpp"
 #include "actors/operations/actor/actor_deletion.hpp"
 #include "actors/operations/actor/actor_moves.hpp"
 #include "actors/operations/actor/actor_retirement.hpp"
@@ -87,7 +88,7 @@ struct operation_runner {
     return tolerate(errc::unknown_topic_or_partition, admin.delete_topic(name));
   }
   result<void> operator()(const topology::configure_actor& how) const {
-    return admin_requests::alter_actor(admin, name, how.configs);
+    return operations::configure_actor(admin, name, how.configs);
   }
   result<void> operator()(topology::delete_actor) const {
     if (auto is_free = admin_requests::check_is_not_renamed(admin, name); !is_free)

@@ -94,6 +94,7 @@ constexpr std::array actor_option_rows{
     actor_number(actor_version_key, "0", 0, INT64_MAX, "Raised by each change of the definition."),
     actor_number(actor_version_time_key, "0", 0, INT64_MAX, "When the definition was last changed."),
     actor_text(actor_version_principal_key, "The principal that has last changed the definition."),
+    actor_text(actor_input_ends_key, "Where each input ended when it was added."),
 };
 
 /// Calls `visit(option, member)` for every row.
@@ -107,7 +108,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
     a.max_restarts, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.retry_for_ms,
     a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes,
     a.timestamps, a.wait_for_upstream, a.max_wait_ms, a.on_gap, a.late_records, a.causes, a.principal, a.paused,
-    a.retiring, a.restart_epoch, a.incarnation, a.version, a.version_time_ms, a.version_principal);
+    a.retiring, a.restart_epoch, a.incarnation, a.version, a.version_time_ms, a.version_principal, a.input_ends);
 }
 
 template <class T>
@@ -203,6 +204,9 @@ result<void> check_actor(const actor_definition& actor) {
                 "name must have 1 to " + std::to_string(actor_name_max_bytes) + " letters, digits, '.', '_' or '-'");
   if (actor.type.empty())
     return fail(errc::invalid_config, "type is missing");
+  if (actor.input_ends.size() > actor_input_ends_max_bytes)
+    return fail(errc::invalid_config,
+                "input.ends is larger than " + std::to_string(actor_input_ends_max_bytes) + " bytes");
   if (auto valid = check_actor_mode(actor); !valid)
     return valid;
   if (actor.inputs.empty() && actor.placement == actor_placement::with_leader)
@@ -259,7 +263,7 @@ result<actor_definition> parse_actor(std::string name, const actor_configs& conf
   actor_definition actor{std::move(name)};
   std::size_t size_bytes = 0;
   for (auto& [key, value] : configs) {
-    size_bytes += is_version_stamp(key) ? 0 : key.size() + value.size();
+    size_bytes += is_version_stamp(key) || key == actor_input_ends_key ? 0 : key.size() + value.size();
     if (size_bytes > actor_definition_max_bytes)
       return fail(errc::invalid_config, key.substr(0, actor_name_max_bytes) + " makes the definition larger than "
                                             + std::to_string(actor_definition_max_bytes) + " bytes");

@@ -19,6 +19,8 @@ constexpr std::size_t actors_max = 1'000;
 constexpr std::size_t actor_name_max_bytes = 100;
 /// Of all keys and values of one actor.
 constexpr std::size_t actor_definition_max_bytes = 32'000;
+/// Of actor_definition::input_ends, which does not count towards that.
+constexpr std::size_t actor_input_ends_max_bytes = 16'000;
 
 enum class actor_placement : std::uint8_t { spread, with_leader, singleton };
 enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
@@ -88,6 +90,9 @@ struct actor_definition {
   std::int64_t version_time_ms = 0;
   std::string version_principal = {};
 
+  /// Set when an input is added; see input_ends.hpp. DescribeConfigs returns it only if the request names its key.
+  std::string input_ends = {};
+
   // Leaving out these two options differs from setting them to their default values.
   bool states_default_commit_interval = false;
   bool states_default_timestamps = false;
@@ -136,6 +141,7 @@ constexpr std::string_view actor_paused_key = "paused";
 constexpr std::string_view actor_retiring_key = "retiring";
 constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
 constexpr std::string_view actor_incarnation_key = "incarnation";
+constexpr std::string_view actor_input_ends_key = "input.ends";
 constexpr std::string_view actor_version_key = "version";
 constexpr std::string_view actor_version_time_key = "version.time.ms";
 constexpr std::string_view actor_version_principal_key = "version.principal";
@@ -144,7 +150,7 @@ constexpr bool is_version_stamp(std::string_view key) {
 }
 constexpr bool is_actor_state(std::string_view key) {
   return key == actor_paused_key || key == actor_retiring_key || key == actor_restart_epoch_key
-         || key == actor_incarnation_key || is_version_stamp(key);
+         || key == actor_incarnation_key || key == actor_input_ends_key || is_version_stamp(key);
 }
 
 std::span<const config_option> actor_options();

@@ -186,7 +186,8 @@ void describe_actor(const operation_context& context, const std::optional<std::v
     return;
   const auto names_keys = keys && !keys->empty();
   auto is_listed = [](const auto& key) {
-    return key != metadata::actor_incarnation_key && !metadata::is_version_stamp(key);
+    return key != metadata::actor_incarnation_key && key != metadata::actor_input_ends_key
+           && !metadata::is_version_stamp(key);
   };
   for (auto& [key, value] : *actor)
     if (is_wanted(keys, key) && (names_keys || is_listed(key))) {

@@ -92,10 +92,15 @@ private:
   }
 
   result<void> read_new_definition(metadata::actor_definition actor) {
+    const std::string ends_key{metadata::actor_input_ends_key};
     return admin_requests::unmask_options(admin_, actor)
         .and_then([&] { return admin_requests::find_incarnation(admin_, from_); })
-        .transform([&](std::int64_t incarnation) {
+        .and_then([&](std::int64_t incarnation) {
           actor.incarnation = incarnation;
+          return admin_requests::find_actor_configs(admin_, from_, {ends_key});
+        })
+        .transform([&](metadata::actor_configs stored) {
+          actor.input_ends = stored[ends_key];
           configs_ = to_configs(actor);
         });
   }
@@ -191,6 +196,16 @@ private:
         && (!commits->empty() || (state && !std::ranges::all_of(state->rows, &worker::changelog_rows::empty))))
       return fail(errc::invalid_argument, "the group '" + to_ + "' or the topic '" + metadata::changelog_topic(to_)
                                               + "' already has data: delete it, or choose another name");
+    return has_copy_ ? result<void>{} : check_group_is_unused();
+  }
+
+  /// A group without a commit may have consumers all the same, and a share group has no commits.
+  result<void> check_group_is_unused() {
+    auto group = admin_.describe_group(to_);
+    if (!group && group.error() != errc::not_found)
+      return fail(std::move(group));
+    if (group && (!group->members.empty() || group->is_share()))
+      return fail(errc::invalid_argument, "the group '" + to_ + "' is in use: choose another name");
     return {};
   }
 

@@ -15,6 +15,7 @@
 #include "actors/worker/instance/state_checks.hpp"
 #include "actors/worker/instance/step_driver.hpp"
 #include "actors/worker/instance/task_runner.hpp"
+#include "runtime/metadata/input_ends.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/instance/instance_offsets.hpp"
@@ -420,6 +421,15 @@ private:
 
   bool is_changelog(const std::string& topic) const { return actor_.has_changelog() && topic == changelog_.topic; }
 
+  /// Whether records are gone that were written after the actor got this input. A mirror begins where its source does.
+  bool has_lost_newer(const client::partition_notice& notice) const {
+    const auto image = notice.what == client::partition_notice::kind::reset ? settings_.image() : nullptr;
+    const auto* topic = image ? image->find_topic(notice.topic) : nullptr;
+    return topic != nullptr && !topic->is_mirror()
+           && metadata::input_ends::parse(actor_.definition.input_ends)
+                  .has_lost_newer(topic->id, notice.partition, notice.next);
+  }
+
   void on_input_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
     if (is_frozen_)
@@ -427,7 +437,7 @@ private:
     const client::named_partition input{notice.topic, notice.partition};
     if ((notice.what == truncated || notice.what == reset) && notice.next < notice.from)
       offsets_.note_truncation(input, notice.next);
-    if (auto taken = machine_.add_notice(notice, offsets_.is_unread(input)); !taken)
+    if (auto taken = machine_.add_notice(notice, offsets_.is_unread(input) && !has_lost_newer(notice)); !taken)
       return quit(taken.error().detail);
     advance();
   }

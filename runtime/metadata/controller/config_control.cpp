@@ -398,7 +398,8 @@ error config_control::alter_actor(const altered_resource& wanted) {
     auto actor = parse_actor(wanted.name, *after);
     if (!actor)
       return std::move(actor).error();
-    if (actor->on_gap == actor_on_gap::stop && image().level() < metadata_level::stops_at_gaps)
+    if ((actor->on_gap == actor_on_gap::stop || !actor->input_ends.empty())
+        && image().level() < metadata_level::stops_at_gaps)
       return {errc::invalid_config,
               "on.gap = stop requires metadata.version 16: " + std::string{finalize_upgrade_hint}};
     if (!actor->replies.empty() && image().level() < metadata_level::recorded_owners)

@@ -121,6 +121,23 @@ def a_rename_frees_an_actor_from_a_users_topic():
 
 
 @cases.case
+def a_rename_takes_no_group_that_is_in_use():
+    with started() as broker:
+        apply(broker)
+        broker.run("consume", "orders", "--queue", "-g", "mail", "-e")
+        argv = ["kcat", "-b", broker.address, "-G", "live", "orders"]
+        consumer = process.launch(argv, broker.folder / "consumer.log")
+        try:
+            expect(lambda: "assigned" in (broker.folder / "consumer.log").read_text(), True, "the consumer's join")
+            for group in ("mail", "live"):
+                check_contains(broker.refused("actor", "rename", "totals", group), f"the group '{group}' is in use")
+        finally:
+            consumer.terminate()
+            consumer.wait(60)
+        check_equal(order(broker), 1, "the count")
+
+
+@cases.case
 def only_a_user_who_may_read_and_erase_a_topic_hands_it_over():
     with started(authorizer_enable="true", allow_everyone_if_no_acl_found="true") as broker:
         broker.create_topic("totals-changelog", 2, COMPACTED)

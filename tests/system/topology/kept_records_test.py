@@ -64,6 +64,26 @@ def a_skipped_record_is_kept_for_a_replay(broker):
 
 
 @cases.case
+def an_actor_stops_if_records_newer_than_its_input_are_deleted_before_its_first_read(broker):
+    text = """
+        topic = [{name = "@-a", partitions = 1}, {name = "@-b", partitions = 1}, {name = "@-out"}]
+        actor = [{name = "@", type = "copy", inputs = ["@-a"], outputs = ["@-out"]}]"""
+    for name, deleted in ("older", 2), ("newer", 3):
+        apply(broker, name, text)
+        broker.run("actor", "pause", name)
+        broker.produce(f"{name}-b", ["1", "2"])
+        apply(broker, name, text.replace('["@-a"]', '["@-a", "@-b"]'))
+        broker.produce(f"{name}-b", ["3", "4"])
+        broker.run("topic", "delete-records", f"{name}-b", "--before", deleted, "--yes")
+        broker.run("actor", "resume", name)
+    expect(lambda: committed(broker, "older-out"), ["3", "4"], "the outputs without the older records")
+    expect(lambda: "deleted unread" in broker.run("actor", "describe", "newer").text, True, "the stop at the gap")
+    check_equal(committed(broker, "newer-out"), [], "the outputs at the gap")
+    skip(broker, "newer")
+    expect(lambda: committed(broker, "newer-out"), ["4"], "the outputs after the gap")
+
+
+@cases.case
 def a_new_topic_for_letters_needs_confirmation_while_some_wait(broker):
     apply_script(broker, "moved", "function handle(record) error('a bug') end")
     broker.produce("moved-in", ["1"])
