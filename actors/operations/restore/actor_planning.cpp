@@ -16,6 +16,7 @@ bool has_same_definition(metadata::actor_definition one, const metadata::actor_d
   one.version = other.version;
   one.version_time_ms = other.version_time_ms;
   one.version_principal = other.version_principal;
+  one.input_ends = other.input_ends;
   return one == other;
 }
 
@@ -119,6 +120,20 @@ private:
            && std::ranges::all_of(actor.outputs, [this](const std::string& name) { return is_arriving(name); });
   }
 
+  /// Whether the offsets or the state that are restored under the actor's name are those of a consumer, or of an actor
+  /// that has read other topics.
+  bool meets_namesake(const metadata::actor_definition& actor, bool brings_state) const {
+    if (const auto* configs = stored_.find(actor.name)) {
+      const auto original = metadata::parse_actor(actor.name, *configs);
+      return brings_state && original && !actor.inputs.empty()
+             && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
+    }
+    const auto group = plan_.groups.find(actor.name);
+    const auto has_no_mark = [](const auto& one) { return one.second.metadata.empty(); };
+    return group != plan_.groups.end() && !group->second.offsets.empty()
+           && std::ranges::all_of(group->second.offsets, has_no_mark);
+  }
+
   /// Returns why an actor of the target must be paused afterwards; empty if it continues.
   std::string plan_position(const restore_target& target, const metadata::actor_definition& actor) {
     const auto& name = actor.name;
@@ -129,6 +144,11 @@ private:
     const auto brings_state = changelog != nullptr && changelog->is_restored();
     if ((is_whole || brings_state) && is_unaligned(name))
       return unaligned_actor_text(name);
+    if (meets_namesake(actor, brings_state))
+      return "actor '" + name
+             + "' is paused afterwards, because it gets the offsets or the state of another consumer or actor of that "
+               "name: "
+             + unmatched_offsets_advice(name);
     for (const auto& input : actor.inputs)
       if (const auto* topic = find_topic(input); topic != nullptr && is_undeleted(target, *topic))
         if (!plan_.rewound_actors.contains(name) && !continue_on_undeleted(name, *topic))

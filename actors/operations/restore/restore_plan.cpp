@@ -207,26 +207,37 @@ void plan_held_topics(const restore_target& target, restore_plan& plan) {
                             + std::string{metadata::finalize_upgrade_hint});
 }
 
+/// Its own ACLs, and the denials that cover it by a prefix or `*`, because its own may allow what those forbid.
+void plan_acls_of_topic(const topic_plan& topic, bool is_own_cluster, restore_plan& plan) {
+  const auto keeps_denials = is_own_cluster && topic.name == topic.source_name;
+  for (auto acl : plan.snapshot.image->security().find_acls(
+           {metadata::acl_resource::topic, topic.source_name, metadata::acl_pattern::match})) {
+    const auto is_its_own = acl.pattern == metadata::acl_pattern::literal && acl.name == topic.source_name;
+    if (!is_its_own && (acl.permission != metadata::acl_permission::deny || keeps_denials))
+      continue;
+    acl.name = topic.name;
+    acl.pattern = metadata::acl_pattern::literal;
+    if (!std::ranges::contains(plan.acls, acl))
+      plan.acls.push_back(std::move(acl));
+  }
+}
+
 void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
   const auto& security = plan.snapshot.image->security();
+  const auto is_own = target && target->cluster_id == plan.snapshot.image->cluster_id();
   if (plan.choices.is_whole_cluster())
     plan.acls = security.find_acls({});
   else
     for (const auto& topic : plan.topics)
-      for (auto acl :
-           security.find_acls({metadata::acl_resource::topic, topic.source_name, metadata::acl_pattern::literal}))
-        if (topic.is_restored()) {
-          acl.name = topic.name;
-          plan.acls.push_back(std::move(acl));
-        }
+      if (topic.is_restored())
+        plan_acls_of_topic(topic, is_own, plan);
   // Any ACL shows that the source was protected: a topic without one of its own was closed, or covered by a prefix.
   if (!target || target->has_authorizer || security.find_acls({}).empty())
     return;
   plan.acls.clear();
   const std::string danger = "the ACLs are not restored, because this cluster has no authorizer: every client can read "
                              "and write every topic";
-  const auto is_own = target->cluster_id == plan.snapshot.image->cluster_id(); // it was as open before
-  if (plan.choices.is_without_acls || is_own)
+  if (plan.choices.is_without_acls || is_own) // its own cluster was as open before
     plan.notes.push_back(danger);
   else
     plan.blockers.push_back(danger + "; set authorizer_enable = true on its nodes, or accept that with --without-acls");

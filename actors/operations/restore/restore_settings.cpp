@@ -61,6 +61,26 @@ result<void> restore_quotas(const security_admin& security, const metadata::secu
                                              [&](const auto& some) { return security.alter_quotas(some); });
 }
 
+/// Single topics of another cluster arrive without owners, because a file or an actor here only shares their name. An
+/// ACL that was made here by hand stays without one too.
+result<void> leave_out_foreign_owners(admin_client& admin, const restore_plan& plan,
+                                      const metadata::owners_by_entry& present, metadata::owners_by_entry& saved) {
+  if (!plan.choices.is_whole_cluster()) {
+    auto cluster = admin.describe_cluster();
+    if (!cluster)
+      return fail(std::move(cluster));
+    if (cluster->id != plan.snapshot.image->cluster_id())
+      saved.clear();
+  }
+  if (saved.empty() || plan.acls.empty())
+    return {};
+  return security_admin{admin}.list_acls().transform([&](const auto& existing) {
+    for (const auto& acl : existing)
+      if (const auto entry = metadata::declared_entry(acl); !present.contains(entry))
+        saved.erase(entry);
+  });
+}
+
 /// The owners of what the restore brings back, so that a grant still ends with its actor and a file can still prune.
 result<void> restore_declarations(admin_client& admin, const restore_plan& plan, restore_outcome& outcome) {
   std::set<std::string> entries;
@@ -85,8 +105,10 @@ result<void> restore_declarations(admin_client& admin, const restore_plan& plan,
   });
   if (saved.empty())
     return {};
-  auto restored = admin_requests::list_declarations(admin).and_then(
-      [&](const auto&) { return admin_requests::alter_declarations(admin, saved); });
+  auto restored =
+      admin_requests::list_declarations(admin)
+          .and_then([&](const auto& present) { return leave_out_foreign_owners(admin, plan, present, saved); })
+          .and_then([&] { return saved.empty() ? result<void>{} : admin_requests::alter_declarations(admin, saved); });
   if (restored || (restored.error() != errc::unsupported_version && restored.error() != errc::permission_denied))
     return restored;
   outcome.notes.push_back("the record of what each topology file has declared is not restored: "

@@ -139,6 +139,29 @@ CAF_TEST(one topic brings its offsets and ACLs under the new name) {
   CAF_CHECK(made.acls.empty() && made.blockers.empty() && mentions(made.notes, "no authorizer"));
 }
 
+CAF_TEST(one topic brings the denials that have covered it) {
+  using enum metadata::acl_permission;
+  constexpr auto prefixed = metadata::acl_pattern::prefixed;
+  change(metadata::acl_record{{.name = "ord", .pattern = prefixed, .principal = "User:bob", .permission = deny}});
+  change(metadata::acl_record{{.name = "pla", .pattern = prefixed, .principal = "User:eve", .permission = deny}});
+  change(metadata::acl_record{{.name = "ord", .pattern = prefixed, .principal = "User:ada"}});
+  std::erase_if(source.stored.topics, [](const auto& one) { return one.first != "orders"; });
+  choices = {{"orders"}, "copy"};
+  const std::vector<metadata::acl_binding> expected{{.name = "copy", .principal = "User:bob", .permission = deny}};
+  CAF_CHECK(plan().acls == expected);
+}
+
+CAF_TEST(an actor that gets the offsets of a consumer or the state of another actor is paused) {
+  replay({record_of("billing", {"orders", 0}, 50)});
+  add_actor();
+  commit_actor(50, 20);
+  target.actors["billing"] = {.name = "billing", .type = "copy", .inputs = {"orders"}};
+  target.actors["counter"] = {.name = "counter", .type = "count", .inputs = {"orders"}};
+  CAF_CHECK(plan().paused_actors == std::set<std::string>{"billing"});
+  target.actors["counter"].inputs = {"plain"};
+  CAF_CHECK(plan().paused_actors.contains("counter"));
+}
+
 CAF_TEST(records that any ACL has protected are not restored into an open cluster) {
   target.has_authorizer = false;
   CAF_CHECK(plan().blockers.empty());
