@@ -11,13 +11,12 @@ input_ends input_ends::parse(std::string_view text) {
   input_ends all;
   for (const auto entry : strings::split(text, ',')) {
     const auto fields = strings::split(entry, ':');
-    const auto topic = fields.empty() ? std::nullopt : topic_id::parse(fields.front());
     std::vector<std::int64_t> ends;
     for (const auto field : fields | std::views::drop(1))
       if (const auto end = strings::to_number<std::int64_t>(field))
         ends.push_back(*end);
-    if (topic && ends.size() + 1 == fields.size())
-      all.ends_[*topic] = std::move(ends);
+    if (ends.size() + 1 == fields.size() && !fields.front().empty())
+      all.ends_[std::string{fields.front()}] = std::move(ends);
   }
   return all;
 }
@@ -25,7 +24,7 @@ input_ends input_ends::parse(std::string_view text) {
 std::string input_ends::to_string() const {
   std::string text;
   for (const auto& [topic, ends] : ends_) {
-    auto entry = (text.empty() ? "" : ",") + topic.to_string();
+    auto entry = (text.empty() ? "" : ",") + topic;
     for (const auto end : ends)
       entry += ':' + std::to_string(end);
     if (text.size() + entry.size() <= actor_input_ends_max_bytes)
@@ -34,7 +33,7 @@ std::string input_ends::to_string() const {
   return text;
 }
 
-void input_ends::add(const topic_id& topic, const std::map<partition_id, offset>& ends) {
+void input_ends::add(const std::string& topic, const std::map<partition_id, offset>& ends) {
   auto& entry = ends_[topic];
   for (const auto& [partition, end] : ends)
     if (end > offset{0}) {
@@ -43,12 +42,15 @@ void input_ends::add(const topic_id& topic, const std::map<partition_id, offset>
     }
 }
 
-void input_ends::add_from(const input_ends& other, const topic_id& topic) {
-  if (const auto found = other.ends_.find(topic); found != other.ends_.end())
-    ends_.insert(*found);
+bool input_ends::add_from(const input_ends& other, const std::string& topic) {
+  const auto found = other.ends_.find(topic);
+  if (found == other.ends_.end())
+    return false;
+  ends_.insert(*found);
+  return true;
 }
 
-bool input_ends::has_lost_newer(const topic_id& topic, partition_id partition, offset start) const {
+bool input_ends::has_lost_newer(const std::string& topic, partition_id partition, offset start) const {
   const auto found = ends_.find(topic);
   if (found == ends_.end())
     return false;

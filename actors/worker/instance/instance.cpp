@@ -427,7 +427,7 @@ private:
     const auto* topic = image ? image->find_topic(notice.topic) : nullptr;
     return topic != nullptr && !topic->is_mirror()
            && metadata::input_ends::parse(actor_.definition.input_ends)
-                  .has_lost_newer(topic->id, notice.partition, notice.next);
+                  .has_lost_newer(notice.topic, notice.partition, notice.next);
   }
 
   void on_input_notice(const client::partition_notice& notice) {

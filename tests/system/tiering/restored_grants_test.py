@@ -1,7 +1,7 @@
 """A restore brings back which file declares a resource, and which actor an ACL is granted to."""
 
 from backups import StoreCluster, new_store
-from report import Cases, check_equal, main
+from report import Cases, check_contains, check_equal, main
 
 cases = Cases("restored grants")
 SECURED = {"authorizer_enable": "true", "super_users": '"User:ANONYMOUS"'}
@@ -34,6 +34,25 @@ def a_restored_file_prunes_and_a_restored_grant_ends():
         file.write_text(KEPT[: KEPT.index("actor =")])
         target.members[0].run("apply", file, "--prune")
         check_equal(principals(target), ["User:auditor"], "the ACLs after --prune")
+
+
+@cases.case
+def a_restore_gives_no_owner_to_a_single_topic_or_to_an_acl_made_by_hand():
+    store = new_store()
+    with StoreCluster(store, **SECURED) as source:
+        file = source.folder / "shop.toml"
+        file.write_text(KEPT + DROPPED)
+        source.members[0].run("apply", file)
+        source.await_backup("orders", "copies")
+    with StoreCluster(store, **SECURED) as target:
+        target.run("acl", "add", "--user", "contractor", "--operation", "read", "--topic", "orders")
+        target.restore("--topic", "copies")
+        file.write_text('topology_name = "shop"\ntopic = [{name = "own"}]')
+        target.members[0].run("apply", file, "--prune", "--yes")
+        check_contains(target.run("topic", "list").out, "copies")
+        target.restore()
+        target.members[0].run("apply", file, "--prune", "--yes")
+        check_equal(principals(target), ["User:contractor"], "the ACLs after --prune")
 
 
 if __name__ == "__main__":

@@ -84,6 +84,28 @@ def an_actor_stops_if_records_newer_than_its_input_are_deleted_before_its_first_
 
 
 @cases.case
+def an_unread_input_has_gaps_once_it_is_created_again_or_the_actor_stops_at_them(broker):
+    text = """
+        topic = [{name = "@-in", partitions = 1}, {name = "@-out"}]
+        [[actor]]
+        name = "@"
+        type = "copy"
+        inputs = ["@-in"]
+        outputs = ["@-out"]
+        """
+    for name, option in ("recreated", ""), ("stricter", 'on_gap = "continue"'):
+        apply(broker, name, text + option)
+        broker.run("actor", "pause", name)
+        broker.run("topic", "delete", f"{name}-in", "--yes", "--force")
+        apply(broker, name, text)
+        broker.produce(f"{name}-in", ["1", "2"])
+        broker.run("topic", "delete-records", f"{name}-in", "--before", 1, "--yes")
+        broker.run("actor", "resume", name)
+        expect(lambda name=name: "deleted unread" in broker.run("actor", "describe", name).text, True, name)
+        broker.run("actor", "delete", name, "--yes")
+
+
+@cases.case
 def a_new_topic_for_letters_needs_confirmation_while_some_wait(broker):
     apply_script(broker, "moved", "function handle(record) error('a bug') end")
     broker.produce("moved-in", ["1"])

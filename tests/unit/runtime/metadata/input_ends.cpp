@@ -6,29 +6,22 @@
 using namespace troupe;
 using metadata::input_ends;
 
-namespace {
-
-constexpr topic_id first_input{{1}};
-constexpr topic_id second_input{{2}};
-
-} // namespace
-
 CAF_TEST(only the loss of a record that is newer than the entry counts) {
   input_ends written;
-  written.add(first_input, {{partition_id{0}, offset{0}}, {partition_id{1}, offset{7}}, {partition_id{2}, offset{0}}});
+  written.add("orders", {{partition_id{0}, offset{0}}, {partition_id{1}, offset{7}}, {partition_id{2}, offset{0}}});
   const auto ends = input_ends::parse(written.to_string());
-  CAF_CHECK_EQUAL(ends.to_string(), first_input.to_string() + ":0:7");
-  CAF_CHECK(!ends.has_lost_newer(first_input, partition_id{1}, offset{7}));
-  CAF_CHECK(ends.has_lost_newer(first_input, partition_id{1}, offset{8}));
-  CAF_CHECK(!ends.has_lost_newer(first_input, partition_id{5}, offset{0}));
-  CAF_CHECK(ends.has_lost_newer(first_input, partition_id{5}, offset{1}));
-  CAF_CHECK(!ends.has_lost_newer(second_input, partition_id{0}, offset{100}));
+  CAF_CHECK_EQUAL(ends.to_string(), "orders:0:7");
+  CAF_CHECK(!ends.has_lost_newer("orders", partition_id{1}, offset{7}));
+  CAF_CHECK(ends.has_lost_newer("orders", partition_id{1}, offset{8}));
+  CAF_CHECK(!ends.has_lost_newer("orders", partition_id{5}, offset{0}));
+  CAF_CHECK(ends.has_lost_newer("orders", partition_id{5}, offset{1}));
+  CAF_CHECK(!ends.has_lost_newer("refunds", partition_id{0}, offset{100}));
 }
 
 CAF_TEST(a malformed or oversized entry leaves the others alone) {
-  const auto kept = second_input.to_string() + ":3";
-  auto ends = input_ends::parse("x:1,," + first_input.to_string() + ":1:x," + kept);
+  const std::string kept = "refunds:3";
+  auto ends = input_ends::parse(":1,,orders:1:x," + kept);
   CAF_CHECK_EQUAL(ends.to_string(), kept);
-  ends.add(first_input, {{partition_id{19'999}, offset{1}}});
+  ends.add("orders", {{partition_id{19'999}, offset{1}}});
   CAF_CHECK_EQUAL(ends.to_string(), kept);
 }
