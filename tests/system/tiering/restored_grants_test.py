@@ -52,7 +52,8 @@ def a_restore_gives_no_owner_to_a_single_topic_or_to_an_acl_made_by_hand():
         check_contains(target.run("topic", "list").out, "copies")
         target.restore()
         target.members[0].run("apply", file, "--prune", "--yes")
-        check_equal(principals(target), ["User:contractor"], "the ACLs after --prune")
+        left = sorted((row["principal"], row["name"]) for row in target.command("acl", "list"))
+        check_equal(left, [("User:contractor", "orders"), ("User:native", "copies")], "the ACLs without an owner")
 
 
 if __name__ == "__main__":
