@@ -38,7 +38,8 @@ void acl_ownership::add_grants(const actor_grants& grants, const std::set<securi
         adopting.insert(entry.definition.name);
   for (const auto& [acl, actors] : grants) {
     const auto entry = metadata::declared_entry(acl);
-    const auto is_adopted = std::ranges::any_of(actors, [&](const auto& name) { return adopting.contains(name); });
+    const auto is_adopted = ownership.was_recorded(metadata::copied_acl_entry(acl))
+                            || std::ranges::any_of(actors, [&](const auto& name) { return adopting.contains(name); });
     const auto is_by_hand = existing.contains(acl) && ownership.owners_of(entry).empty() && !is_adopted;
     if (is_by_hand)
       continue;

@@ -34,6 +34,10 @@ inline std::string declared_entry(std::string_view kind, std::string_view name) 
 inline std::string declared_entry(const acl_binding& acl) { return declared_entry("acl", deletion_name(acl)); }
 /// The inverse. Nothing for any other entry.
 std::optional<acl_binding> declared_acl(std::string_view entry);
+/// Recorded for each ACL that a link has created, once the link is promoted or deleted. Its owner is "cluster ID", the
+/// source. Such an ACL was not created by hand, so a failback to that cluster or an actor's grant takes it over.
+inline std::string copied_acl_entry(const acl_binding& acl) { return declared_entry("copied-acl", deletion_name(acl)); }
+inline std::string cluster_owner(std::string_view id) { return std::string{"cluster "}.append(id); }
 inline std::string file_owner(std::string_view name) { return std::string{file_owner_prefix}.append(name); }
 inline std::string actor_owner(std::string_view name) { return std::string{actor_owner_prefix}.append(name); }
 

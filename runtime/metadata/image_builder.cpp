@@ -482,8 +482,10 @@ private:
   }
 
   void forget_owners_if_deleted(const acl_record& r) {
-    if (!r.present)
-      forget_owners(declared_entry(r.binding));
+    if (r.present)
+      return;
+    forget_owners(declared_entry(r.binding));
+    forget_owners(copied_acl_entry(r.binding));
   }
   void forget_owners_if_deleted(const credential_record& r) {
     if (!image_->security().users().find(r.user))

@@ -2,11 +2,14 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
+#include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace troupe::metadata {
 
@@ -61,6 +64,30 @@ error check_settings(const metadata_image& image, const alter_link& what) {
   return {};
 }
 
+/// For a link that stops maintaining its ACLs.
+std::vector<record> copied_acl_records(const metadata_image& image, const cluster_link& link) {
+  std::vector<record> records;
+  if (image.level() >= metadata_level::recorded_owners)
+    for (const auto& acl : link.acls)
+      if (has_acl(image, acl) && image.declarations().find(copied_acl_entry(acl)) == nullptr)
+        records.emplace_back(declaration_record{copied_acl_entry(acl), cluster_owner(link.source.cluster_id), true});
+  return records;
+}
+
+/// Adds to the link's ACLs those of its principals that an earlier link has copied from the same cluster.
+void inherit_acls(const metadata_image& image, cluster_link& link) {
+  if (link.settings.acl_principals.empty())
+    return;
+  const name_filter principals{link.settings.acl_principals};
+  std::set<acl_binding> acls{std::from_range, link.acls};
+  for (const auto& acl : image.security().find_acls({}))
+    if (const auto* sources = image.declarations().find(copied_acl_entry(acl));
+        sources != nullptr && sources->contains(cluster_owner(link.source.cluster_id))
+        && principals.matches(acl.principal))
+      acls.insert(acl);
+  link.acls.assign_range(acls);
+}
+
 } // namespace
 
 error link_control::alter(const alter_link& what) {
@@ -85,15 +112,26 @@ error link_control::alter(const alter_link& what) {
   case link_action::remove:
     return remove(link, what.deletes_mirrors);
   case link_action::restart:
-    for (const auto& one : what.restarts)
-      if (auto wrong = restart(link, one); wrong != errc::none)
-        return wrong;
-    if (!what.restarts.empty() && std::exchange(link.is_promoted, false))
-      add({link_record{std::move(link)}});
-    return {};
+    return restart_topics(what, std::move(link));
   default:
     return change_topics(what, std::move(link));
   }
+}
+
+error link_control::restart_topics(const alter_link& what, cluster_link link) {
+  const auto is_failback = std::ranges::any_of(what.restarts, [this](const mirror_restart& one) {
+    const auto* known = image().find_topic(one.topic);
+    return known != nullptr && !known->is_mirror();
+  });
+  for (const auto& one : what.restarts)
+    if (auto wrong = restart(link, one); wrong != errc::none)
+      return wrong;
+  link.is_promoted &= what.restarts.empty();
+  if (is_failback) // this cluster follows its source again, also in what that has revoked
+    inherit_acls(image(), link);
+  if (link != *image().find_link(link.name))
+    add({link_record{std::move(link)}});
+  return {};
 }
 
 error link_control::create(const alter_link& what) {
@@ -108,7 +146,8 @@ error link_control::create(const alter_link& what) {
 }
 
 error link_control::remove(const cluster_link& link, bool deletes_mirrors) {
-  std::vector<record> records{link_record{{link.name}, false}};
+  auto records = copied_acl_records(image(), link);
+  records.emplace_back(link_record{{link.name}, false});
   for (const auto& t : topics_of_link(image(), link.name)) {
     if (!t->is_mirror()) {
       auto mirror = *t->mirror;
@@ -153,7 +192,10 @@ error link_control::change_topics(const alter_link& what, cluster_link link) {
   if (!is_whole || what.action == link_action::repair)
     return {};
   link.is_paused = what.action == link_action::pause;
-  link.is_promoted |= what.action == link_action::promote || what.action == link_action::failover;
+  if (what.action == link_action::promote || what.action == link_action::failover) {
+    add(copied_acl_records(image(), link));
+    link.is_promoted = true;
+  }
   if (link != *image().find_link(link.name))
     add({link_record{std::move(link)}});
   return {};

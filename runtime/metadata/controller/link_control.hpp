@@ -27,6 +27,7 @@ private:
   error change_topic(const alter_link& what, const cluster_link& link, const topic& t);
   error promote(const cluster_link& link, const topic& t);
   error repair(const topic& t, timestamp_ms now);
+  error restart_topics(const alter_link& what, cluster_link link);
   error restart(const cluster_link& link, const mirror_restart& what);
 
   // link_sync.cpp: what brokers report

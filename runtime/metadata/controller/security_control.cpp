@@ -63,6 +63,10 @@ void release_from_links(const metadata_image& image, const std::vector<acl_bindi
       std::erase_if(changed.acls, is_created);
       into.emplace_back(link_record{std::move(changed)});
     }
+  for (const auto& acl : created)
+    if (const auto* sources = image.declarations().find(copied_acl_entry(acl)); sources != nullptr && is_created(acl))
+      for (const auto& source : *sources)
+        into.emplace_back(declaration_record{copied_acl_entry(acl), source, false});
 }
 
 } // namespace

@@ -105,6 +105,58 @@ def a_grant_that_closes_an_open_topic_gets_a_note():
 
 
 @cases.case
+def a_grant_that_a_link_has_copied_ends_with_its_actor_after_a_failover():
+    with secured() as primary, secured() as standby:
+        primary.run("apply", write(primary, copier()))
+        primary.run("acl", "add", "--user", "app", "--operation", "read", "--topic", "others")
+        standby.run("link", "create", "dr", "--source", primary.address, "--acls", "User:app")
+        expect(lambda: len(standby.command("acl", "list")), 9, "the copied ACLs")
+        standby.run("link", "status", "dr", "--wait")
+        standby.run("link", "failover", "dr", "--yes")
+        standby.run("apply", write(standby, copier()), "--yes")
+        standby.run("actor", "delete", "copier", "--yes")
+        check_equal([row["name"] for row in standby.command("acl", "list")], ["others"], "the remaining ACLs")
+
+
+@cases.case
+def after_a_failback_a_link_revokes_what_an_earlier_one_has_copied_unless_it_was_added_by_hand():
+    def principals():
+        return sorted(row["principal"] for row in standby.command("acl", "list"))
+
+    def reading(user):
+        return "--user", user, "--operation", "read", "--topic", "orders"
+
+    def link(target, source, *more):
+        target.run("link", "create", "dr", "--source", source.address, *more)
+
+    def take_over(target):
+        target.run("link", "status", "dr", "--wait")
+        target.run("link", "failover", "dr", "--yes")
+        target.run("link", "delete", "dr", "--yes")
+
+    with secured() as primary, secured() as standby:
+        primary.create_topic("orders")
+        primary.produce("orders", ["one"])
+        for user in ("added", "kept", "revoked"):
+            primary.run("acl", "add", *reading(user))
+        link(standby, primary, "--acls", "User:.*")
+        copied = ["User:added", "User:kept", "User:revoked"]
+        expect(principals, copied, "the copied ACLs")
+        take_over(standby)
+        standby.run("acl", "add", *reading("added"))
+        link(primary, standby)
+        primary.run("link", "failback", "dr", "--yes")
+        take_over(primary)
+        for user in ("added", "revoked"):
+            primary.run("acl", "remove", *reading(user))
+        primary.run("acl", "add", *reading("new"))
+        link(standby, primary, "--acls", "User:.*")
+        expect(principals, sorted([*copied, "User:new"]), "the ACLs before the failback")
+        standby.run("link", "failback", "dr", "--yes")
+        expect(principals, ["User:added", "User:kept", "User:new"], "the ACLs after the failback")
+
+
+@cases.case
 def a_file_without_the_line_grants_nothing():
     with secured() as broker:
         for more in ("", "grant_acls = false"):
