@@ -1,6 +1,7 @@
 #include "actors/admin_client/link_admin.hpp"
 
 #include "actors/admin_client/routing.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "runtime/client/broker_errors.hpp"
 
 namespace troupe::admin_requests {
@@ -86,6 +87,16 @@ result<mirror::link_status> describe_link(admin_client& admin, const std::string
   if (all->links.empty())
     return fail(errc::not_found, "there is no cluster link " + name + "; see `troupe link list`");
   return mirror::status_of(*all, all->links.front(), topics);
+}
+
+result<std::string> find_mirroring_link(admin_client& admin, const std::string& topic) {
+  auto all = describe_links(admin, {{}, std::vector{topic}});
+  if (!all && is_unavailable(all.error()))
+    return fail(std::move(all));
+  for (const auto& one : all.value_or(mirror::overview{}).topics)
+    if (static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted)
+      return one.link;
+  return std::string{};
 }
 
 result<void> alter_link(admin_client& admin, metadata::link_action action, wire::alter_link_request request) {

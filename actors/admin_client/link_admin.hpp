@@ -16,6 +16,9 @@ result<mirror::overview> describe_links(admin_client& admin, const wire::describ
 result<mirror::link_status> describe_link(admin_client& admin, const std::string& name,
                                           const std::vector<std::string>& topics = {});
 
+/// The link that still copies the topic. Empty if none does, or if the user may not see the links.
+result<std::string> find_mirroring_link(admin_client& admin, const std::string& topic);
+
 /// Before it creates or alters a link, every live broker logs in to the source.
 result<void> alter_link(admin_client& admin, metadata::link_action action, wire::alter_link_request request);
 

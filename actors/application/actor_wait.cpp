@@ -1,6 +1,7 @@
 #include "actors/application/actor_wait.hpp"
 
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/application/committed_state.hpp"
 #include "runtime/base/text.hpp"
@@ -105,12 +106,16 @@ private:
     });
   }
 
-  /// False also for a topic whose configs the user may not read.
+  /// False also for a topic whose configs the user may not read, and for a mirror.
   bool has_owner(const std::string& topic) {
     const auto configs = admin_.describe_configs({.name = topic});
-    return configs && std::ranges::any_of(*configs, [](const auto& one) {
-             return one.name == metadata::owner_key && metadata::is_current_owner(one.value.value_or(""));
-           });
+    return configs
+           && std::ranges::any_of(*configs,
+                                  [](const auto& one) {
+                                    return one.name == metadata::owner_key
+                                           && metadata::is_current_owner(one.value.value_or(""));
+                                  })
+           && admin_requests::find_mirroring_link(admin_, topic).value_or("").empty();
   }
 
   result<void> list_ends(const std::string& topic, client::partition_set& partitions, worker::listed_ends& listed) {

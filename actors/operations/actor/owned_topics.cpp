@@ -122,16 +122,6 @@ result<void> check_may_see_replays(admin_client& admin, const metadata::actor_de
                             "which may hold replayed letters of the actor");
 }
 
-/// The link that still copies the topic; empty if none does, or if the user may not see the links.
-result<std::string> read_mirroring_link(admin_client& admin, const std::string& topic) {
-  return or_empty_list(admin_requests::describe_links(admin, {{}, std::vector{topic}})).transform([](const auto& all) {
-    for (const auto& one : all.topics)
-      if (static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted)
-        return one.link;
-    return std::string{};
-  });
-}
-
 /// Sets `claimant` as in topic_standing.
 result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::actor_definition& actor,
                                          const worker::role_topic& topic, std::string& claimant) {
@@ -142,7 +132,7 @@ result<topic_standing::kind> judge_topic(admin_client& admin, const metadata::ac
   if (!is_recorded)
     return fail(std::move(is_recorded));
   if (is_recorded->value_or(false)) // a mirror has the owner of its source, which is an actor of another cluster
-    return read_mirroring_link(admin, topic.name).transform([&](const std::string& link) {
+    return admin_requests::find_mirroring_link(admin, topic.name).transform([&](const std::string& link) {
       claimant = link.empty() ? "" : "link " + link;
       return link.empty() ? kind::owned : kind::foreign;
     });

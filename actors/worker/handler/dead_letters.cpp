@@ -78,7 +78,7 @@ void require_failed_topic(const call_settings& settings, std::string_view subjec
   const auto topic = metadata::letter_topic(settings.definition);
   const auto catalog = settings.actors ? settings.actors->topics() : nullptr;
   const auto* stored = catalog ? catalog->image->find_topic(topic) : nullptr;
-  if (stored != nullptr && metadata::is_owned(*stored))
+  if (stored != nullptr && metadata::is_owned(*stored) && !stored->is_mirror())
     return;
   const auto obstacle = settings.failed_topic->obstacle(catalog != nullptr);
   if (!obstacle)

@@ -63,7 +63,7 @@ bool topic_claims::may_use(metadata::topic_role role) {
     return true;
   const auto of_node = node_image();
   const auto* stored = of_node ? of_node->find_topic(topic->id) : nullptr;
-  if (stored != nullptr && metadata::is_owned(*stored)) {
+  if (stored != nullptr && metadata::is_owned(*stored) && !stored->is_mirror()) {
     usable_[role] = topic->id;
     return true;
   }
