@@ -129,9 +129,11 @@ private:
              && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
     }
     const auto group = plan_.groups.find(actor.name);
-    const auto has_no_mark = [](const auto& one) { return one.second.metadata.empty(); };
-    return group != plan_.groups.end() && !group->second.offsets.empty()
-           && std::ranges::all_of(group->second.offsets, has_no_mark);
+    if (group == plan_.groups.end())
+      return false;
+    const auto& [offsets, share_starts] = group->second;
+    const auto has_mark = [](const auto& one) { return worker::is_input_mark(one.second.metadata); };
+    return !share_starts.empty() || (!offsets.empty() && std::ranges::none_of(offsets, has_mark));
   }
 
   /// Returns why an actor of the target must be paused afterwards; empty if it continues.

@@ -207,11 +207,26 @@ void plan_held_topics(const restore_target& target, restore_plan& plan) {
                             + std::string{metadata::finalize_upgrade_hint});
 }
 
-/// Its own ACLs, and the denials that cover it by a prefix or `*`, because its own may allow what those forbid.
-void plan_acls_of_topic(const topic_plan& topic, bool is_own_cluster, restore_plan& plan) {
-  const auto keeps_denials = is_own_cluster && topic.name == topic.source_name;
-  for (auto acl : plan.snapshot.image->security().find_acls(
-           {metadata::acl_resource::topic, topic.source_name, metadata::acl_pattern::match})) {
+bool covers_topic(const metadata::acl_binding& acl, const std::string& topic) {
+  return acl.pattern == metadata::acl_pattern::prefixed ? topic.starts_with(acl.name)
+                                                        : acl.name == topic || acl.name == "*";
+}
+
+/// Its own ACLs, and the denials that cover it by a prefix or `*`, because its own may allow what those forbid. `own`
+/// is the target if the topic is from there. Under a new name, the topic is then no more open than the old name is now.
+void plan_acls_of_topic(const topic_plan& topic, const restore_target* own, restore_plan& plan) {
+  const auto keeps_denials = own != nullptr && topic.name == topic.source_name;
+  auto acls = plan.snapshot.image->security().find_acls(
+      {metadata::acl_resource::topic, topic.source_name, metadata::acl_pattern::match});
+  if (own != nullptr && !keeps_denials) {
+    std::erase_if(acls, [&](const auto& acl) {
+      return acl.permission == metadata::acl_permission::allow
+             && own->deleted_acls.contains(metadata::deletion_name(acl));
+    });
+    std::ranges::copy_if(own->topic_denials, std::back_inserter(acls),
+                         [&](const auto& acl) { return covers_topic(acl, topic.source_name); });
+  }
+  for (auto& acl : acls) {
     const auto is_its_own = acl.pattern == metadata::acl_pattern::literal && acl.name == topic.source_name;
     if (!is_its_own && (acl.permission != metadata::acl_permission::deny || keeps_denials))
       continue;
@@ -230,7 +245,7 @@ void plan_restored_acls(const std::optional<restore_target>& target, restore_pla
   else
     for (const auto& topic : plan.topics)
       if (topic.is_restored())
-        plan_acls_of_topic(topic, is_own, plan);
+        plan_acls_of_topic(topic, is_own ? &*target : nullptr, plan);
   // Any ACL shows that the source was protected: a topic without one of its own was closed, or covered by a prefix.
   if (!target || target->has_authorizer || security.find_acls({}).empty())
     return;

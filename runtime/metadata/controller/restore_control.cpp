@@ -3,7 +3,6 @@
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/restore_holds.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::metadata {
@@ -84,17 +83,11 @@ fencing_reply restore_control::decide(const report_empty_partitions& what) {
   return {};
 }
 
-new_topic restore_control::remove_unused(new_topic wanted) {
-  const auto* unused = image().find_topic(wanted.name);
-  if (unused == nullptr || !is_replaceable(image(), *unused) || unused->is_mirror()
-      || config().defaults.is_registry_topic(unused->name))
-    return wanted;
-  // The backup of an older release has no owners.
-  const auto owner = unused->configs.find(owner_key);
-  if (owner != unused->configs.end() && std::ranges::count(wanted.configs, owner_key, &config_entry::key) == 0)
-    wanted.configs.push_back({owner->first, owner->second});
-  add({remove_topic_record{unused->id}});
-  return wanted;
+void restore_control::remove_unused(const std::string& name) {
+  const auto* unused = image().find_topic(name);
+  if (unused != nullptr && is_replaceable(image(), *unused) && !unused->is_mirror()
+      && !config().defaults.is_registry_topic(unused->name))
+    add({remove_topic_record{unused->id}});
 }
 
 } // namespace troupe::metadata

@@ -12,8 +12,8 @@ public:
   fencing_reply decide(const alter_restore_holds& what);
   fencing_reply decide(const report_empty_partitions& what);
 
-  /// Removes the topic of that name if it is replaceable. Returns `wanted`, with the owner of the removed topic.
-  new_topic remove_unused(new_topic wanted);
+  /// Removes the topic of that name if it is replaceable.
+  void remove_unused(const std::string& name);
 };
 
 } // namespace troupe::metadata

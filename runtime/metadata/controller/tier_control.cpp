@@ -158,8 +158,8 @@ create_topics_reply tier_control::decide(const restore_topic& what) {
 }
 
 error tier_control::restore(const restore_topic& what, created_topic& answer) {
-  const auto wanted = restore_control{into()}.remove_unused(what.topic);
-  answer = topic_control{into()}.create_one(wanted);
+  restore_control{into()}.remove_unused(what.topic.name);
+  answer = topic_control{into()}.create_one(what.topic);
   auto created = image().share_topic(answer.id);
   if (!created)
     return answer.what;

@@ -186,6 +186,11 @@ std::string to_metadata(const input_mark& mark) {
   return words;
 }
 
+bool is_input_mark(std::string_view metadata) {
+  const auto mark = parse_input_mark(metadata);
+  return mark.changelog || (!metadata.empty() && to_metadata(mark) == metadata);
+}
+
 std::string with_changelog(std::string_view metadata, const changelog_mark& changelog) {
   const auto words = metadata.substr(std::min(metadata.find(' '), metadata.size()));
   return changelog.topic.to_string() + "@" + std::to_string(changelog.end.value()) + std::string{words};

@@ -96,6 +96,8 @@ std::int64_t name_hash(std::string_view actor);
 /// Ignores whatever is not a valid word.
 input_mark parse_input_mark(std::string_view metadata);
 std::string to_metadata(const input_mark& mark);
+/// Tells an actor's commit from that of another client, which may have metadata too.
+bool is_input_mark(std::string_view metadata);
 /// Replaces only the changelog's mark, so it also keeps the words that are not those of an input_mark.
 std::string with_changelog(std::string_view metadata, const changelog_mark& changelog);
 

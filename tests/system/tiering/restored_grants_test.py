@@ -56,5 +56,26 @@ def a_restore_gives_no_owner_to_a_single_topic_or_to_an_acl_made_by_hand():
         check_equal(left, [("User:contractor", "orders"), ("User:native", "copies")], "the ACLs without an owner")
 
 
+@cases.case
+def a_deleted_topic_under_a_new_name_gets_no_right_that_was_revoked_since():
+    def reading(user):
+        return "--user", user, "--operation", "read", "--topic", "orders"
+
+    with StoreCluster(new_store(), remote_deletion_delay_ms='"1h"', **SECURED) as brokers:
+        brokers.produce_numbers(brokers.add_topic("orders"), [7])
+        for user in ("denied", "kept", "revoked"):
+            brokers.run("acl", "add", *reading(user))
+        brokers.await_backup("orders")
+        brokers.run("topic", "delete", "orders")
+        brokers.await_backup()
+        brokers.run("acl", "remove", *reading("revoked"))
+        brokers.run("acl", "add", "--deny", "--user", "denied", "--operation", "read", "--prefixed", "--topic", "ord")
+        brokers.restore("--topic", "orders", "--deleted", "--as", "old")
+        acls = sorted(
+            (row["principal"], row["permission"]) for row in brokers.command("acl", "list") if row["name"] == "old"
+        )
+        check_equal(acls, [("User:denied", "allow"), ("User:denied", "deny"), ("User:kept", "allow")], "its ACLs")
+
+
 if __name__ == "__main__":
     main(cases)

@@ -80,13 +80,13 @@ CAF_TEST(a report counts only for its hold and from the current leader) {
   CAF_CHECK(restore("orders") == errc::topic_already_exists);
 }
 
-CAF_TEST(a replaced topic passes on its owners and does not count as deleted) {
+CAF_TEST(a replaced topic passes on its files but not its actor and does not count as deleted) {
   spread("counter-changelog", {1}, {{std::string{owner_key}, "counter/changelog"}});
   commit({declaration_record{"topic counter-changelog", "file shop"}});
   hold({"topic counter-changelog"});
   send(report_of("counter-changelog", 0));
   CAF_REQUIRE(restore("counter-changelog") == errc::none);
-  CAF_CHECK(is_owned(*image().find_topic("counter-changelog")));
+  CAF_CHECK(!is_owned(*image().find_topic("counter-changelog")));
   CAF_CHECK(image().declarations().find("topic counter-changelog") != nullptr);
   CAF_CHECK(!image().deleted_names().contains("topic"));
 }
