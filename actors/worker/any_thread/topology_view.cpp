@@ -61,7 +61,10 @@ actor_graph::actor graph_actor_of(const metadata::actor_definition& definition,
           .waits_for_upstream = definition.wait_for_upstream,
           .is_delay = traits.delays_records,
           .sends_as_calls_end = traits.sends_as_calls_end,
-          .may_have_windows = !ignores_timestamps};
+          .may_have_windows = !ignores_timestamps,
+          .is_aggregate = traits.windows_show_results,
+          .windows_by_timestamp = traits.windows_show_results && definition.options.contains("window")
+                                  && !definition.options.contains("time")};
 }
 
 } // namespace troupe::worker

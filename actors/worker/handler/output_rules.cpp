@@ -12,7 +12,8 @@ namespace {
 constexpr std::int64_t write_margin_ms = 60'000;
 
 /// Empty if the output has a time of its own, or is to get the clock's.
-std::optional<event_instant> inherited_time(const call_state& call, const client::new_record& output) {
+std::optional<event_instant> inherited_time(const call_state& call, const client::new_record& output,
+                                            bool feeds_windows) {
   const auto given_ms = output.timestamp.value();
   if (given_ms >= 0) {
     // A copy of the record has its time, and so has the response to the call that was made for it.
@@ -24,7 +25,7 @@ std::optional<event_instant> inherited_time(const call_state& call, const client
   auto cause_ms = call.record_time_ms;
   if (!cause_ms && call.settings.passes_time_on)
     cause_ms = call.timer_due_ms;
-  if (cause_ms >= 0 && passes_time_on(call.settings))
+  if (cause_ms >= 0 && (feeds_windows || passes_time_on(call.settings)))
     return event_instant{*cause_ms};
   return std::nullopt;
 }
@@ -100,6 +101,7 @@ void output_rules::follow(const call_settings& settings) {
       can_store_turns_ = true;
     protects_windows_ = actor.timestamps != metadata::actor_timestamps::input
                         && std::ranges::any_of(graph->downstream_of(actor.name), &actor_graph::actor::may_have_windows);
+    feeds_windows_ = !actor.states_default_timestamps && graph->feeds_windows(actor.name);
     const auto topics = graph->outputs_in_cycle(actor.name);
     cycle_outputs_ = {topics.begin(), topics.end()};
   }
@@ -177,7 +179,7 @@ void output_rules::apply(const call_state& call, std::string_view topic, client:
   const auto size_bytes = drop_cause_that_overflows(rules.likely, output);
   check_contents(rules.known, topic, output, size_bytes);
 
-  if (const auto inherited = inherited_time(call, output)) {
+  if (const auto inherited = inherited_time(call, output, feeds_windows_ && can_store_turns_)) {
     const auto time = time_for(call, topic, rules.likely, *inherited);
     output.timestamp = time ? timestamp_ms{time->value()} : no_timestamp;
   } else if (output.timestamp.value() >= 0) {

@@ -64,6 +64,8 @@ private:
   std::map<std::string, topic_rules, std::less<>> topics_;
   std::set<std::string, std::less<>> cycle_outputs_;
   bool protects_windows_ = false; ///< a later actor may have windows, and the definition does not insist on input times
+  /// With the time of the clock, the outputs of a backlog would all count in the later windows of the present.
+  bool feeds_windows_ = false;
   bool can_store_turns_ = false;
   turn_log turns_;
   std::optional<event_instant> cycling_since_; ///< when it has first given a turn the clock's time

@@ -38,6 +38,12 @@ void actor_graph::visit(const actor& from, bool is_upstream, std::set<std::strin
       }
 }
 
+bool actor_graph::feeds_windows(const std::string& name) const {
+  const auto found = actors_.find(name);
+  return found != actors_.end() && !found->second.is_queue && !found->second.is_aggregate
+         && std::ranges::any_of(downstream_of(name), &actor::windows_by_timestamp);
+}
+
 std::vector<std::string> actor_graph::outputs_in_cycle(const std::string& name) const {
   const auto found = actors_.find(name);
   if (found == actors_.end())

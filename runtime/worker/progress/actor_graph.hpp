@@ -25,6 +25,8 @@ public:
     bool is_delay = false;           ///< it holds records back, and sends them with the clock's time
     bool sends_as_calls_end = false; ///< so not in the order of its input
     bool may_have_windows = true;
+    bool is_aggregate = false;
+    bool windows_by_timestamp = false; ///< known only of an aggregate
   };
   using actor_list = std::vector<const actor*>;
   using partition_counts = std::function<std::int32_t(const std::string& topic)>;
@@ -35,6 +37,8 @@ public:
   actor_list downstream_of(const std::string& name) const { return reachable(name, false); }
   /// Those from which records can come back to it.
   std::vector<std::string> outputs_in_cycle(const std::string& name) const;
+  /// Whether it is a stream, other than an aggregate, whose outputs count in later windows by their timestamps.
+  bool feeds_windows(const std::string& name) const;
   /// Whether the actors before it keep its inputs in the order of time, provided that the producers do.
   bool reads_in_order(const std::string& name, const partition_counts& partitions_of) const;
   /// Whether actors write the topic, and may put a record behind one that has entered later.

@@ -126,6 +126,25 @@ CAF_TEST(an idle source commits nothing and a paused one holds the windows after
   CAF_CHECK(cluster.records("out").front().value().ends_with("\"count\":2}"));
 }
 
+CAF_TEST(the outputs of a handler keep the time of their input only before windows by timestamp) {
+  chain cluster;
+  cluster.add("a", "tested", {"in"}, "out");
+  const auto output_time_ms = [&] {
+    producer inputs{cluster.client()};
+    inputs.send("in", {.key = "k", .value = "1", .timestamp = past_ms});
+    CAF_REQUIRE(inputs.flush());
+    cluster.advance(3s);
+    return cluster.records("out").back().timestamp();
+  };
+  cluster.add("count", "aggregate", {"out"}, "first", counting_minutes);
+  CAF_CHECK_NOT_EQUAL(output_time_ms(), past_ms);
+  cluster.add("minutes", "aggregate", {"out"}, "second", {{"window", "1min"}});
+  cluster.advance(3s);
+  CAF_CHECK_EQUAL(output_time_ms(), past_ms);
+  cluster.change("a", [](auto& actor) { actor.states_default_timestamps = true; });
+  CAF_CHECK_NOT_EQUAL(output_time_ms(), past_ms);
+}
+
 CAF_TEST(idle instances that share a watermark follow each other at once) {
   chain cluster{"", 3};
   cluster.add("count", "aggregate", {"in"}, "out", counting_minutes);
