@@ -18,5 +18,7 @@ inline bool chooses_retention(const auto& topic_configs) {
 /// Ends the retention of the tables that this change of an actor's definition adds.
 std::vector<record> table_retention_records(const metadata_image& image, const config_overrides& before,
                                             const config_overrides& after);
+/// The same for the tables of all actors.
+std::vector<record> table_retention_records(const metadata_image& image);
 
 } // namespace troupe::metadata

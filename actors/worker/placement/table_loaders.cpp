@@ -56,7 +56,12 @@ private:
     if (notice.what == stopped)
       give_up({notice.why.code, "cannot read table '" + notice.topic + "': " + notice.why.message()});
     else if (notice.what == end_of_partition && unread_.erase(notice.partition) > 0 && unread_.empty())
-      report(settings_.table->get({}).transform([](auto&&) {}));
+      on_loaded();
+  }
+
+  void on_loaded() {
+    settings_.table->note_loaded();
+    report(settings_.table->get({}).transform([](auto&&) {}));
   }
 
   void report(const error& what) { self_->send(settings_.parent, table_loaded{settings_.table, what}); }

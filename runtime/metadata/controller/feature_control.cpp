@@ -3,6 +3,7 @@
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/controller/output_retention.hpp"
+#include "runtime/metadata/table_retention.hpp"
 
 namespace troupe::metadata {
 
@@ -85,8 +86,10 @@ result<std::vector<record>> feature_control::update(const metadata_image& image,
     if (level != level_of(image.features(), feature))
       records.emplace_back(feature_level_record{feature, level});
   const auto new_level = static_cast<metadata_level>(level_of(wanted, std::string{metadata_version_feature}));
-  if (image.level() < metadata_level::retention_from_write && new_level >= metadata_level::retention_from_write)
+  if (image.level() < metadata_level::retention_from_write && new_level >= metadata_level::retention_from_write) {
     std::ranges::move(output_retention_records(image), std::back_inserter(records));
+    std::ranges::move(table_retention_records(image), std::back_inserter(records));
+  }
   // These groups must keep getting whole records, even if their topic later comes under Kafka's rules.
   if (has_kafka_dead_letters(wanted) && !has_kafka_dead_letters(image.features()))
     image.group_configs().for_each([&](const std::string& group, const config_overrides& configs) {

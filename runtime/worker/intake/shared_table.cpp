@@ -38,9 +38,17 @@ result<void> shared_table::apply(const client::record_batch& records) {
     if ((found != rows_.end() || !is_compacted_) && is_returned_letter(record.headers(), topic_))
       continue;
     // Partitions are read in any order, and clients may disagree on a key's partition.
-    if (found != rows_.end() && found->second.partition != records.partition()
-        && found->second.timestamp > record.timestamp)
+    const auto is_newer = [&](const row& other) {
+      return other.partition != records.partition() && other.timestamp > record.timestamp;
+    };
+    if (found != rows_.end() && is_newer(found->second))
       continue;
+    if (deletions_) {
+      if (const auto deleted = deletions_->find(*record.key); deleted != deletions_->end() && is_newer(deleted->second))
+        continue;
+      if (!record.value)
+        note_deletion(*record.key, {{}, record.timestamp, records.partition()});
+    }
     size_bytes_ -= found == rows_.end() ? 0 : overhead_bytes + found->second.value.size();
     size_bytes_ += record.value ? overhead_bytes + record.value->size() : 0;
     if (record.value && found == rows_.end())
@@ -58,6 +66,16 @@ result<void> shared_table::apply(const client::record_batch& records) {
     size_bytes_ = 0;
   }
   return is_complete_;
+}
+
+void shared_table::note_deletion(std::string_view key, row deletion) {
+  if (deletions_bytes_ < max_bytes_ && deletions_->insert_or_assign(std::string{key}, std::move(deletion)).second)
+    deletions_bytes_ += key.size() + state_entry_overhead_bytes;
+}
+
+void shared_table::note_loaded() {
+  const std::lock_guard lock{mutex_};
+  deletions_.reset();
 }
 
 void shared_table::note_end(partition_id partition, offset next) {

@@ -28,6 +28,8 @@ public:
   result<void> apply(const client::record_batch& records);
   /// The partition has no further record before `next`.
   void note_end(partition_id partition, offset next);
+  /// Every partition has been read to its end.
+  void note_loaded();
   /// Where a partition is to be read from; nothing: its start.
   std::optional<offset> next(partition_id partition) const;
 
@@ -42,11 +44,18 @@ private:
     partition_id partition;
   };
 
+  using row_map = std::unordered_map<std::string, row, key_hash, std::equal_to<>>;
+
+  void note_deletion(std::string_view key, row deletion);
+
   const std::string topic_;
   const std::size_t max_bytes_;
   const bool is_compacted_;
   mutable std::shared_mutex mutex_;
-  std::unordered_map<std::string, row, key_hash, std::equal_to<>> rows_;
+  row_map rows_;
+  /// Until the table is loaded, because another partition may still have an older row. They get max_bytes_ too.
+  std::optional<row_map> deletions_{std::in_place};
+  std::size_t deletions_bytes_ = 0;
   std::map<partition_id, offset> positions_;
   std::size_t size_bytes_ = 0;
   result<void> is_complete_;

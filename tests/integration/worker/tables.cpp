@@ -55,6 +55,21 @@ CAF_TEST(a table is read to its end before the first input and then follows its 
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"o=99", "o=-1", "o=7"}));
 }
 
+CAF_TEST(a deletion wins over an older row in another partition) {
+  joined_shop cluster;
+  const auto now_ms = cluster.client().access().clock->wall().value();
+  producer rows{cluster.client()};
+  for (const auto& [key, newer, older] : {std::tuple{"a", 0, 4}, std::tuple{"b", 4, 0}}) {
+    rows.send("customers", {.key = key, .timestamp = now_ms, .partition = newer});
+    rows.send("customers", {.key = key, .value = "1", .timestamp = now_ms - 1, .partition = older});
+  }
+  CAF_REQUIRE(rows.flush());
+  cluster.write("in", {{"o", "a"}, {"o", "b"}});
+  cluster.place();
+  CAF_REQUIRE(cluster.commits(2));
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"o=-1", "o=-1"}));
+}
+
 CAF_TEST(the newer row wins if a key is in two partitions) {
   joined_shop cluster;
   const auto now_ms = cluster.client().access().clock->wall().value();
