@@ -13,6 +13,15 @@ std::unique_ptr<RE2> filter_option(option_reader& read, const std::string& key) 
   return read.pattern(key);
 }
 
+/// A tombstone does not show which value its row had, so any comparison with a field of that may have held.
+bool may_have_held(const field_condition& condition, record_fields& tombstone) {
+  if (const auto& one = condition.comparison)
+    return (is_inside_value(one->field) && !schema_client::header_name_of(one->field)) || tombstone.meets({condition});
+  return std::ranges::any_of(condition.alternatives, [&](const auto& all) {
+    return std::ranges::all_of(all, [&](const auto& part) { return may_have_held(part, tombstone); });
+  });
+}
+
 class copy_actor {
 public:
   static constexpr bool stateless = true;
@@ -36,7 +45,8 @@ public:
   void operator()(const message& input, context& in) {
     using schema_client::contains_match;
     const auto& steps = *options_;
-    if ((steps.filter && !contains_match(input.value(), *steps.filter))
+    const auto is_kept_tombstone = steps.keeps_tombstones && input.has_key() && !input.has_value();
+    if ((steps.filter && !is_kept_tombstone && !contains_match(input.value(), *steps.filter))
         || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
         || (steps.exclude && contains_match(input.value(), *steps.exclude)))
       return;
@@ -46,7 +56,8 @@ public:
     // A tombstone must still delete its key in the outputs, unless that key comes from the value.
     if (input.has_value() ? !parse(record) : std::ranges::any_of(steps.key, is_inside_value))
       return;
-    if (!record.meets(steps.where))
+    const auto may_hold = [&](const field_condition& one) { return may_have_held(one, record); };
+    if (is_kept_tombstone ? !std::ranges::all_of(steps.where, may_hold) : !record.meets(steps.where))
       return;
     auto output = input.forwarded();
     std::string key;
@@ -116,6 +127,11 @@ copy_options::copy_options(option_reader& read)
       exclude(filter_option(read, "exclude")), lines(read), nulls(read), numbers(read.value_fields("numbers")),
       where(read.conditions("where")), key(read.fields("key")), fields(read.value_fields("fields")),
       drop(read.value_fields("drop")) {
+  const auto tombstones = read.text("tombstones", "test");
+  if (tombstones != "keep" && tombstones != "test")
+    read.reject("tombstones", "must be keep or test");
+  read.since(metadata_level::kept_tombstones, {"tombstones"});
+  keeps_tombstones = tombstones == "keep";
   std::vector<field_path> used;
   auto check = [&](const std::string& option, const field_path& field) {
     used.push_back(field);

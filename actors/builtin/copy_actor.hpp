@@ -20,6 +20,7 @@ struct copy_options {
   std::vector<field_path> key;
   std::vector<field_path> fields;
   std::vector<field_path> drop;
+  bool keeps_tombstones = false; ///< they pass every test of the value
 };
 
 handler_type copy_type();

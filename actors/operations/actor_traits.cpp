@@ -4,6 +4,7 @@
 #include "actors/worker/any_thread/reported_traits.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/topology/actor_status.hpp"
+#include "runtime/topology/discards.hpp"
 #include "runtime/worker/rescale/rescalable.hpp"
 
 namespace troupe::operations {
@@ -43,6 +44,16 @@ result<std::vector<std::string>> stateful_readers(admin_client& admin, const std
           && worker::may_store_by_key(read_traits(admin, actor)))
         names.push_back(name);
     return names;
+  });
+}
+
+result<std::optional<std::string>> row_loss_by_growth(admin_client& admin, const std::string& topic) {
+  return admin_requests::list_actors(admin).transform([&](const admin_requests::actors_by_name& actors) {
+    const auto workers = admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{});
+    topology::actor_traits traits;
+    for (const auto& [name, actor] : actors)
+      traits[name] = known_traits(actor, workers).value_or(handler_traits{});
+    return topology::discards_of(topology::growth_transition{topic, actors, traits});
   });
 }
 

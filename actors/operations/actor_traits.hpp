@@ -21,8 +21,7 @@ handler_traits read_traits(admin_client& admin, const std::string& actor);
 
 /// The actors that keep the state of keys by the partitions of this input, or may do so.
 result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic);
-
-/// Whether it keeps another system in step with its commits, other than files. A repeated record changes that again.
-constexpr bool writes_rows(const handler_traits& traits) { return traits.acts_exactly_once && !traits.writes_files; }
+/// As topology::discards_of() for new partitions of this topic.
+result<std::optional<std::string>> row_loss_by_growth(admin_client& admin, const std::string& topic);
 
 } // namespace troupe::operations

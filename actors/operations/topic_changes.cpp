@@ -75,11 +75,17 @@ result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, con
 }
 
 discard_list partition_discards(admin_client& admin, const std::string& topic, std::int32_t partitions) {
+  const auto found = admin.describe_topic(topic);
+  if (found && std::ssize(found->partitions) >= partitions)
+    return {};
   discard_list warnings;
   auto warning = [&](const std::string& actor) { return metadata::growth_warning(actor, topic, partitions); };
-  const auto readers = admin.describe_topic(topic).and_then([&](const auto& found) {
-    return std::ssize(found.partitions) < partitions ? stateful_readers(admin, topic) : discard_list{};
-  });
+  const auto readers =
+      found.and_then([&](const auto&) { return row_loss_by_growth(admin, topic); }).and_then([&](const auto& loss) {
+        if (loss)
+          warnings.push_back("With more partitions, " + *loss + '.');
+        return stateful_readers(admin, topic);
+      });
   if (readers)
     std::ranges::transform(*readers, std::back_inserter(warnings), warning);
   else if (admin_requests::is_unavailable(readers.error()))

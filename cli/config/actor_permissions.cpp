@@ -14,6 +14,7 @@
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/topology/actor_acls.hpp"
+#include "runtime/topology/declared_defaults.hpp"
 
 #include <troupe/security_admin.hpp>
 

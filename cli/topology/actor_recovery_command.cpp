@@ -121,7 +121,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
   if (!plan->risks.empty() && !arguments.is_forced && !arguments.only_shows)
-    return report(to, "nothing was changed, because the rebuilt state could be wrong; --force accepts that");
+    return report(to, "nothing was changed, because the result could be wrong; --force accepts that");
   if (plan->may_reorder)
     to.err << "note: if a key has records in several partitions, as after a rescale or with clients that partition "
               "differently, they are merged by time. That is their former order only if their times ascend\n";

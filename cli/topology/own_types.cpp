@@ -115,9 +115,11 @@ void resolve_traits(const config::topology& file, topology::cluster_state& actua
     if (const auto traits = builtin ? builtin : own_traits(stored->second, actual))
       actual.traits[stored->first] = *traits;
   }
-  for (const auto& [name, actor] : actual.actors) // for the plan of their deletion, or of new partitions
-    if (const auto traits = builtin_traits(actor))
+  for (const auto& [name, actor] : actual.actors) { // for their deletion, new partitions, and new actors beside them
+    const auto builtin = builtin_traits(actor);
+    if (const auto traits = builtin ? builtin : own_traits(actor, actual))
       actual.traits.try_emplace(name, *traits);
+  }
 }
 
 } // namespace troupe::command

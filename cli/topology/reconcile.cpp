@@ -23,6 +23,7 @@
 #include "cli/topology/states.hpp"
 #include "cli/topology/waiting_copies.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/topology/declared_defaults.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
@@ -304,10 +305,10 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   refuse_taken_letter_topics(plan.admin, plan.desired, actual, planned);
   if (auto checked = refuse_foreign_records(plan.admin, plan.desired, actual, planned); !checked)
     return checked;
-  if (scope != topology::plan_scope::everything)
-    return {};
   if (auto checked = review_waiting_copies(plan.admin, plan.desired, actual, planned); !checked)
     return checked;
+  if (scope != topology::plan_scope::everything)
+    return {};
   config::append(made.warnings, std::move(review->notes));
   const auto is_resumed = [&](const metadata::actor_definition& actor) {
     const auto moves_it = [&](const auto& one) {

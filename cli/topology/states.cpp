@@ -327,7 +327,7 @@ result<topology::cluster_state> read_cluster_state(admin_client& admin, const to
                                  {scope == additive || scope == everything, &reader::read_topic_configs},
                                  {scope != placement, &reader::read_default_retention},
                                  {scope != missing || !desired.actors.empty(), &reader::read_actors},
-                                 {!desired.actors.empty(), &reader::read_level},
+                                 {!desired.actors.empty() || !desired.topics.empty(), &reader::read_level},
                                  {scope == everything, &reader::read_changelog_owners},
                                  {scope != placement, &reader::read_groups},
                                  {scope == everything, &reader::read_workers},

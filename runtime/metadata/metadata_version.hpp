@@ -51,6 +51,7 @@ enum class metadata_level : std::int16_t {
   response_letters = 16,       ///< the dead letter of an http actor's response is that response as a record
   actor_history = 16,          ///< actors have a version, and brokers write their definitions to a topic
   selective_resets = 16,       ///< a commit may put repeated inputs before newer ones
+  kept_tombstones = 16,        ///< a copy has options.tombstones
   latest = 16,
 };
 

@@ -80,6 +80,14 @@ void default_unknown_zones(metadata::actor_definition& actor, const defaults_con
     options.try_emplace("unknown_zones", "fail");
 }
 
+/// A tombstone has no value to test. If it were left out, the row that it deletes would stay.
+void default_tombstones(metadata::actor_definition& actor, const defaults_context& context) {
+  const auto tests_values = context.traits && context.traits->sends_whole_records
+                            && (actor.options.contains("where") || actor.options.contains("filter"));
+  if (tests_values && context.feeds_rows && context.level >= metadata::metadata_level::kept_tombstones)
+    actor.options.try_emplace("tombstones", "keep");
+}
+
 } // namespace
 
 metadata::actor_definition with_defaults(metadata::actor_definition declared, const defaults_context& context) {
@@ -91,6 +99,7 @@ metadata::actor_definition with_defaults(metadata::actor_definition declared, co
   default_timestamps(declared, context);
   default_late_records(declared, context);
   default_unknown_zones(declared, context);
+  default_tombstones(declared, context);
   return declared;
 }
 

@@ -1,13 +1,10 @@
 #include "runtime/topology/builtin_plan.hpp"
 
 #include "runtime/metadata/own_type.hpp"
-#include "runtime/worker/progress/actor_graph.hpp"
 
 #include <algorithm>
 
 namespace troupe::topology {
-
-namespace {
 
 worker::actor_graph graph_of(const std::map<std::string, metadata::actor_definition>& actors) {
   worker::actor_graph graph;
@@ -15,8 +12,6 @@ worker::actor_graph graph_of(const std::map<std::string, metadata::actor_definit
     graph.add({.name = name, .inputs = one.inputs, .outputs = one.outputs, .tables = one.tables});
   return graph;
 }
-
-} // namespace
 
 handler_traits traits_of(const actor_traits& known, const std::string& actor) {
   return find_traits(known, actor).value_or(handler_traits{});

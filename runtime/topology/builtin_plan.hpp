@@ -2,8 +2,11 @@
 #pragma once
 
 #include "runtime/topology/plan.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
 
 namespace troupe::topology {
+
+worker::actor_graph graph_of(const std::map<std::string, metadata::actor_definition>& actors);
 
 /// Those of a type without any if they are unknown.
 handler_traits traits_of(const actor_traits& known, const std::string& actor);

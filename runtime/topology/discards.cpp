@@ -1,6 +1,10 @@
 #include "runtime/topology/discards.hpp"
 
+#include "runtime/topology/kept_rows.hpp"
+
+#include <algorithm>
 #include <array>
+#include <format>
 
 namespace troupe::topology {
 
@@ -89,6 +93,20 @@ std::vector<std::string> discards_of(const link_transition& change) {
   if (!change.kept_deleted || change.keeps_deleted)
     return {};
   return {"its mirrors lose the records and group offsets that the source has deleted"};
+}
+
+std::optional<std::string> discards_of(const growth_transition& change) {
+  for (const auto& [name, actor] : change.actors)
+    if (std::ranges::contains(actor.tables, change.topic))
+      return std::format("actor {} reads {} as a table, where an old row in a key's former partition can outlive the "
+                         "key's deletion; use a new topic instead",
+                         name, change.topic);
+  const auto keepers = row_keepers(change.actors, change.traits);
+  if (!keepers.contains(change.topic))
+    return std::nullopt;
+  return std::format("an older record of a key can overwrite a newer one in the rows of actor {0}; first stop the "
+                     "producers of {1}, and run `troupe actor wait {0}`",
+                     keepers.at(change.topic), change.topic);
 }
 
 std::vector<std::string> discards_of(const actor_transition& change) {

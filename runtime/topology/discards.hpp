@@ -1,7 +1,7 @@
 // Decides whether a change discards records, state, timers or calls. Plans, commands and the console all ask here.
 #pragma once
 
-#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/topology/state.hpp"
 
 #include <troupe/handler_traits.hpp>
 
@@ -39,6 +39,16 @@ struct link_transition {
 
 /// A message if the link's mirrors lose records.
 std::vector<std::string> discards_of(const link_transition& change);
+
+/// New partitions for a topic, among all actors of its cluster.
+struct growth_transition {
+  const std::string& topic;
+  const std::map<std::string, metadata::actor_definition>& actors;
+  const actor_traits& traits;
+};
+
+/// A message with its remedy, if an actor keeps the last record of each key and could then take an older one for it.
+std::optional<std::string> discards_of(const growth_transition& change);
 
 struct actor_version {
   const metadata::actor_definition& definition;

@@ -6,9 +6,9 @@
 #include "runtime/metadata/table_retention.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
-#include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
+#include "runtime/topology/declared_defaults.hpp"
 #include "runtime/topology/discards.hpp"
 #include "runtime/topology/line_diff.hpp"
 #include "runtime/topology/node_ids.hpp"
@@ -72,10 +72,6 @@ std::vector<std::string> actor_details(const config_map& before, const config_ch
     }
   }
   return details;
-}
-
-bool is_former_name(const desired_state& desired, const std::string& actor) {
-  return std::ranges::any_of(desired.former_names, [&](const auto& one) { return one.second == actor; });
 }
 
 class resource_planner {
@@ -199,6 +195,8 @@ private:
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
         what.discard("keys move to other instances of actor " + reader + ", but their state does not"
                      + rescale_advice(reader));
+    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits}))
+      what.discard(std::move(*loss));
     for (const auto& [reader, actor] : desired_.actors)
       if (existing == 1 && std::ranges::contains(actor.inputs, name) && claims_one_file(actor))
         plan_.problems.push_back({"topic", name, "partitions",
@@ -208,8 +206,12 @@ private:
   }
 
   void configure(const std::string& name, const desired_topic& wanted, const topic_state& existing) {
-    auto changes = difference(
-        existing.overrides, with_default_retention(name, wanted, value_in(existing.defaults, "retention.ms")).configs);
+    // Until the upgrade is finalized, the command of 0.9.0 may apply the same file, and would take a default back.
+    const auto gets_default =
+        actual_.level >= metadata::metadata_level::retention_from_write || existing.overrides.contains("retention.ms");
+    const auto completed =
+        gets_default ? with_default_retention(name, wanted, value_in(existing.defaults, "retention.ms")) : wanted;
+    auto changes = difference(existing.overrides, completed.configs);
     if (scope_ != plan_scope::everything)
       std::erase_if(changes, [](auto& one) { return !one.second; });
     change what{change_action::update, "topic", name};
@@ -477,8 +479,10 @@ private:
     note_cycles(wanted, what);
     for (const auto& table : wanted.tables) // the controller does this; see table_retention.hpp
       if (!desired_.topics.contains(table) && (existing == nullptr || !std::ranges::contains(existing->tables, table)))
-        what.details.push_back("topic " + table
-                               + " gets retention.ms = -1, unless it sets a retention or cleanup.policy");
+        what.details.push_back(
+            "topic " + table + " gets retention.ms = -1"
+            + (actual_.level < metadata::metadata_level::retention_from_write ? " once the upgrade is finalized" : "")
+            + ", unless it sets a retention or cleanup.policy");
     if (!existing)
       mark_takeovers(wanted, what);
     if (const auto* former = existing ? nullptr : former_name(wanted))
@@ -525,16 +529,6 @@ std::set<std::string> topics_to_prune(const desired_state& desired, const cluste
 
 } // namespace
 
-void add_defaults(desired_state& desired, const cluster_state& actual) {
-  desired.stated_actors = desired.actors;
-  auto all = desired.actors;
-  for (const auto& [name, actor] : actual.actors)
-    if (!is_former_name(desired, name))
-      all.emplace(name, actor);
-  for (auto& [name, actor] : desired.actors)
-    actor = with_defaults(actor, {.traits = find_traits(desired.traits, name), .level = actual.level, .actors = &all});
-}
-
 std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor_definition& actor) {
   std::vector<std::pair<std::string, std::string>> topics;
   for (auto& topic : actor.inputs)
@@ -559,6 +553,7 @@ plan make_plan(const desired_state& desired, const cluster_state& actual, plan_s
     resource_planner resources{desired, actual, scope, prune, made};
     resources.plan_topics();
     resources.plan_actors();
+    mark_outdated_defaults(desired, actual, made);
   }
   if (scope == plan_scope::everything) {
     for (auto& [name, actor] : actual.actors)

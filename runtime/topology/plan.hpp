@@ -85,9 +85,6 @@ struct plan {
   std::vector<problem> problems;
 };
 
-/// Gives the declared actors their defaults; see actor_defaults.hpp. Call it once, after their traits are known.
-void add_defaults(desired_state& desired, const cluster_state& actual = {});
-
 /// Removals are always listed; `prune` says that they will be carried out, so that their data need not move.
 plan make_plan(const desired_state& desired, const cluster_state& actual, plan_scope scope, bool prune = false);
 

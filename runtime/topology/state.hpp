@@ -111,7 +111,7 @@ struct cluster_state {
   bool auto_balance = false;                      ///< the controller fills and drains brokers itself
   actor_traits traits = {};                       ///< needed only for the actors that the file declares or renames
   std::vector<worker::node_report> programs = {}; ///< with the traits that running nodes report
-  metadata::metadata_level level = metadata::metadata_level::latest; ///< needed only if the file declares an actor
+  metadata::metadata_level level = metadata::metadata_level::latest; ///< needed only for actors and topics
   /// The retention.ms of a new topic. Needed only if a dead-letter topic is to be created; empty if it is unknown.
   std::string default_retention_ms = {};
 };

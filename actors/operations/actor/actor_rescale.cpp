@@ -169,8 +169,12 @@ private:
     std::map<std::string, std::int32_t> counts;
     for (const auto& name : topics) {
       auto topic = admin_.describe_topic(name);
-      if (!topic && topic.error() == errc::not_found && !target->is_placed && name == topics.back())
+      const auto lacks_changelog = !topic && topic.error() == errc::not_found && name == topics.back();
+      if (lacks_changelog && !target->is_placed)
         return fail(errc::not_found, "there is no such actor, only a consumer group of that name without a changelog");
+      if (lacks_changelog && read_traits(admin_, actor).is_stateless)
+        return fail(errc::invalid_argument,
+                    "it has no state to divide: add partitions to its input with `troupe topic alter`");
       if (!topic)
         return fail(std::move(topic));
       counts[name] = application_support::partitions_of(*topic);
@@ -256,6 +260,12 @@ private:
         return fail(errc::invalid_argument,
                     "actor '" + readers->front() + "' also has state by the partitions of topic '" + input
                         + "'; add them with `troupe apply`, which shows what happens to each actor");
+      auto loss = row_loss_by_growth(admin_, input);
+      if (!loss)
+        return fail(std::move(loss));
+      if (*loss)
+        return fail(errc::invalid_argument, "with more partitions, " + **loss
+                                                + ". To go on, add them with `troupe apply` or `troupe topic alter`");
     }
     return {};
   }

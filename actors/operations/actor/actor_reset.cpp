@@ -3,12 +3,20 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor/handled_inputs.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor/repeats.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/failed_jobs_topic.hpp"
+#include "runtime/topology/kept_rows.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
+
+#include <format>
+#include <ranges>
 
 namespace troupe::operations {
 
@@ -209,6 +217,58 @@ result<void> note_repeated_outputs(admin_client& admin, actor_reset& plan) {
   return {};
 }
 
+/// Whether a reset to `starts` is known to handle the record of this dead letter again. One of a timer or a window has
+/// no record. One of a call, or of a record in a topic of the actor's own, does not have the offset of its input.
+bool is_read_again(const client::received_record& letter, const admin_client::topic_offsets& starts) {
+  std::map<std::string_view, std::string_view> last;
+  for (const auto& header : letter.headers())
+    last[header.key] = header.value.value_or("");
+  if (last["troupe.origin.topic"].empty())
+    return true;
+  const auto input = starts.find(std::string{last["troupe.origin.topic"]});
+  const partition_id partition{strings::to_number<std::int32_t>(last["troupe.origin.partition"]).value_or(-1)};
+  const offset at{strings::to_number<std::int64_t>(last["troupe.origin.offset"]).value_or(-1)};
+  return input != starts.end() && input->second.contains(partition) && input->second.at(partition) <= at;
+}
+
+/// Whether a replay has sent letters to a topic that the plan empties, where the actor has not handled them yet.
+result<bool> has_unhandled_replays(admin_client& admin, const actor_reset& plan) {
+  auto commits = fetch_group_commits(admin, plan.name, false);
+  auto read = commits.transform([](const auto&) {});
+  auto has_replays = false;
+  const auto check = [&](const client::received_record& record) {
+    has_replays |= std::ranges::contains(record.headers(), worker::replay_header, &message_header::key);
+  };
+  for (const auto role : plan.emptied_roles)
+    read = read.and_then([&] {
+      return visit_unhandled_records(admin, metadata::owned_topic(plan.name, role), *commits,
+                                     role == metadata::topic_role::repartition, check);
+    });
+  return read.transform([&] { return has_replays; });
+}
+
+/// For a plan that passes the dead letters. A user who may not read them does not pass them either.
+result<void> note_abandoned_letters(admin_client& admin, const metadata::actor_definition& actor, actor_reset& plan) {
+  if (std::ranges::all_of(*plan.offsets | std::views::values | std::views::join,
+                          [](const auto& start) { return start.second == offset{0}; }))
+    return {};
+  auto abandons_any = false;
+  auto check = [&](partition_id, const client::received_record& letter, bool can_be_sent) {
+    abandons_any |= can_be_sent && !is_read_again(letter, *plan.offsets);
+  };
+  const auto are_checked = count_waiting_letters(admin, actor, {.letters_max = SIZE_MAX, .on_letter = check})
+                               .transform([](const letter_count& count) { return count.is_complete; });
+  const auto has_replays = has_unhandled_replays(admin, plan);
+  for (const auto* read : {&are_checked, &has_replays})
+    if (!*read && admin_requests::is_unavailable(read->error()))
+      return std::unexpected{read->error()};
+  if (abandons_any || !are_checked.value_or(true) || has_replays.value_or(false))
+    plan.risks.push_back(std::format("it gives up dead letters whose records it may not read again; first skip them or "
+                                     "send them back with `troupe actor replay {0}`, and run `troupe actor wait {0}`",
+                                     actor.name));
+  return {};
+}
+
 /// For a plan that moves the offsets. Only the latest runs of failed asks are remembered.
 void note_forgotten_asks(admin_client& admin, actor_reset& plan) {
   for (const auto& [input, position] : fetch_group_commits(admin, plan.name, false).value_or(client::offset_map{})) {
@@ -230,11 +290,7 @@ result<void> check_commits_are_an_actors(admin_client& admin, const std::string&
   auto commits = fetch_group_commits(admin, name, false);
   if (!commits)
     return fail(std::move(commits));
-  if (std::ranges::any_of(*commits, [](const auto& one) {
-        const auto& words = one.second.metadata;
-        const auto mark = worker::parse_input_mark(words);
-        return mark.changelog || (!words.empty() && to_metadata(mark) == words);
-      }))
+  if (std::ranges::any_of(*commits, [](const auto& one) { return worker::is_input_mark(one.second.metadata); }))
     return {};
   return fail(errc::not_found, "there is no actor '" + name
                                    + "', only a consumer group of that name: `troupe group reset-offsets " + name
@@ -287,9 +343,11 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   }
   if (where)
     note_forgotten_asks(admin, plan);
+  if (auto noted = plan.dead_letter_topic.empty() ? result<void>{} : note_abandoned_letters(admin, actor, plan); !noted)
+    return fail(std::move(noted));
   if (auto noted = reads_again && target->is_placed ? note_repeated_outputs(admin, plan) : result<void>{}; !noted)
     return fail(std::move(noted));
-  if (reads_again && writes_rows(read_traits(admin, actor)))
+  if (reads_again && topology::writes_rows(read_traits(admin, actor)))
     plan.warnings.emplace_back("the actor writes its input to the other system again, so a table that it appends to "
                                "gets each row twice unless you empty it first");
   return plan;

@@ -20,7 +20,7 @@ struct actor_reset {
   std::vector<metadata::topic_role> emptied_roles{};
   /// One with records that are not known to be the actor's, but that it could go on using; see topic_standing.
   std::optional<metadata::topic_role> unverified_role{};
-  std::vector<std::string> risks{}; ///< why the rebuilt state would be wrong; the user must accept that explicitly
+  std::vector<std::string> risks{}; ///< why the result could be wrong; the user must accept that explicitly
   std::map<metadata::topic_role, topic_id> topic_ids{}; ///< of those that it deletes
 };
 

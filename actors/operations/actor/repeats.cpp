@@ -2,7 +2,10 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/operations/actor_traits.hpp"
+#include "runtime/topology/kept_rows.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
+
+#include <format>
 
 namespace troupe::operations {
 
@@ -61,16 +64,19 @@ std::vector<std::string> letter_overwrite_warnings(admin_client& admin, const st
     if (actor == actors.end())
       continue;
     const auto traits = read_traits(admin, actor->second);
-    if (writes_rows(traits))
+    if (topology::writes_rows(traits))
       found.insert(overwrite_warning("actor '" + actor->first + "' keeps one row for each key"));
-    if (!traits.is_stateless) // its outputs come from its state, which has the newer inputs too
+    if (!topology::passes_records_on(traits))
       continue;
     for (const auto& output : actor->second.outputs) {
       if (auto warning = compaction_warning(admin, output))
         found.insert(std::move(*warning));
-      for (const auto& [other, reader] : actors)
+      for (const auto& [other, reader] : actors) {
+        if (std::ranges::contains(reader.tables, output))
+          found.insert(overwrite_warning(std::format("actor '{}' reads topic '{}' as a table", other, output)));
         if (std::ranges::contains(reader.inputs, output) && reached.insert(other).second)
           unvisited.push_back(other);
+      }
     }
   }
   return {found.begin(), found.end()};

@@ -17,8 +17,8 @@ result<std::vector<repeat_receiver>> receivers_of(admin_client& admin, const std
 
 result<bool> is_compacted_topic(admin_client& admin, const std::string& topic);
 
-/// Names the sinks and compacted topics in which a replayed letter of the actor may replace the result of a newer
-/// input. What cannot be checked is named too.
+/// Names the sinks, tables and compacted topics in which a replayed letter of the actor may replace the result of a
+/// newer input. What cannot be checked is named too.
 std::vector<std::string> letter_overwrite_warnings(admin_client& admin, const std::string& name);
 /// The same for the topics to which a queue's replay writes.
 std::vector<std::string> job_overwrite_warnings(admin_client& admin, const std::set<std::string>& topics);

@@ -175,6 +175,18 @@ def a_reset_keeps_the_partitions_of_a_users_empty_topic():
 
 
 @cases.case
+def a_rescale_of_an_actor_without_state_names_the_command_that_adds_partitions():
+    with started() as broker:
+        file = broker.folder / "copier.toml"
+        file.write_text(
+            'topic = [{name = "in"}, {name = "out"}]\n'
+            'actor = [{name = "copier", type = "copy", inputs = ["in"], outputs = ["out"]}]\n'
+        )
+        broker.run("apply", file)
+        check_contains(broker.refused("actor", "rescale", "copier", "--partitions", 4), "no state", "topic alter")
+
+
+@cases.case
 def a_reset_leaves_a_consumer_group_that_is_no_actor_alone():
     with started() as broker:
         apply_and_order(broker)

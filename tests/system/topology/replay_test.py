@@ -501,6 +501,43 @@ def a_replayed_job_brings_no_deleted_row_back(broker):
     expect(lambda: committed(broker, "guard-out"), ["0"], "the role")
 
 
+@cases.case
+def a_reset_abandons_no_letter_whose_record_it_does_not_read_again(broker):
+    make_letters(broker, "trimmed", STATELESS)
+    broker.run("topic", "delete-records", "trimmed-in", "--partition", 1, "--before", 2, "--yes")
+    check_contains(broker.refused("actor", "reset", "trimmed", "--yes"), "troupe actor replay trimmed", "--force")
+    broker.run("actor", "pause", "trimmed")
+    check_contains(broker.run("actor", "replay", "trimmed").out, f"sent {len(KEYS)} dead letters")
+    check_contains(broker.refused("actor", "reset", "trimmed", "--yes"), "troupe actor wait trimmed", "--force")
+    broker.run("actor", "resume", "trimmed")
+    broker.run("actor", "wait", "trimmed", deadline_s=90)
+    broker.run("actor", "reset", "trimmed", "--yes", deadline_s=90)
+
+
+@cases.case
+def a_replay_asks_before_it_overwrites_the_row_of_a_table(broker):
+    make_letters(broker, "rates", STATELESS)
+    deploy(broker, "prices", STATELESS, 'tables = ["rates-out"]', is_broken=False)
+    check_contains(broker.refused("actor", "replay", "rates"), "reads topic 'rates-out' as a table", "--yes")
+    check_contains(broker.refused("topic", "alter", "rates-out", "--partitions", 9), "as a table", "--yes")
+
+
+@cases.case
+def an_actor_gets_no_replays_of_its_namesake_in_the_source_of_a_link(source):
+    make_letters(source, "mirrored", STATELESS)
+    source.run("actor", "pause", "mirrored")
+    source.run("actor", "replay", "mirrored")
+    own = {"allow_scripts": "true", "admin_listener": "off", "group_initial_rebalance_delay_ms": 0}
+    with node.Node(process.workdir("namesake"), settings=own | console_api.SMALL_INTERNAL_TOPICS) as broker:
+        broker.run("link", "create", "other", "--source", source.address, "--topics", "mirrored-replay")
+        broker.run("link", "status", "other", "--wait")
+        check_equal(len(committed(broker, "mirrored-replay")), len(KEYS), "the mirrored replays")
+        deploy(broker, "mirrored", STATELESS, "", is_broken=False)
+        broker.produce("mirrored-in", ["{}"])
+        broker.run("actor", "wait", "mirrored", deadline_s=90)
+        check_equal(committed(broker, "mirrored-out"), ["mirrored-in"], "the outputs")
+
+
 if __name__ == "__main__":
     settings = {
         "authorizer_enable": "true",

@@ -192,6 +192,9 @@ def applied_before_finalizing_and_rolled_back(service):
             for member in site.brokers.members:
                 site.restart(member, binary)
             site.advance("after a rollback" if binary == OLD else "after the second roll")
+            if binary == OLD:
+                steps = run(OLD, "plan", site.file, "--json", "--server", site.brokers.address).rows
+                check_equal([step["name"] for step in steps if step["discards_data"]], [], "what the release discards")
         site.finalize()
         site.apply_unchanged()
         return site.finish()

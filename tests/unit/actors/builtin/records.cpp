@@ -259,6 +259,17 @@ CAF_TEST(a tombstone is skipped where a field is needed) {
   CAF_CHECK_EQUAL(copied("key = 'n'", std::nullopt), "");
 }
 
+CAF_TEST(a copy that keeps tombstones passes one if its row may have passed) {
+  for (const std::string test : {"where = 'country=DE'", "where = ['country=DE', 'key=k']", "filter = 'DE'",
+                                 "where = 'key=other or total>5 and key=k'"}) {
+    CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'keep'", std::nullopt), "k tombstone");
+    CAF_CHECK_EQUAL(copied(test, std::nullopt), "");
+  }
+  for (const std::string test :
+       {"where = 'country=DE and key=other'", "where = 'header.op=insert'", "key_filter = 'x'"})
+    CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'keep'", std::nullopt), "");
+}
+
 CAF_TEST(the day on which the clocks go back has 25 hours) {
   CAF_CHECK_EQUAL(outcome("aggregate", "window = '1d'\ntime = 't'\ntime_zone = 'Europe/Berlin'\np5 = 'n'\np999 = 'n'",
                           {R"({"t":"2025-10-25T22:00:00Z","n":10})", R"({"t":"2025-10-26 23:59:59","n":2})",

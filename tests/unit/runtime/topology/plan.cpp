@@ -4,6 +4,7 @@
 
 #include "runtime/base/random.hpp"
 #include "runtime/topology/actor_defaults.hpp"
+#include "runtime/topology/declared_defaults.hpp"
 #include "runtime/topology/drawing.hpp"
 #include "tests/support/check_contains.hpp"
 
@@ -378,6 +379,73 @@ CAF_TEST(an actor with timers or with state and several inputs waits for the act
   CAF_CHECK(waits({"t"}, {.takes_timers = true}));
   CAF_CHECK(!waits({"direct"}, {.takes_timers = true}) && !waits({"back"}, {.takes_timers = true}));
   CAF_CHECK(!waits({"t"}, {.takes_timers = true, .delays_records = true}));
+}
+
+CAF_TEST(a copy keeps tombstones if its outputs reach rows) {
+  auto keeps = [&] {
+    desired.actors["a"] = {
+        .name = "a", .type = "copy", .inputs = {"t"}, .outputs = {"u"}, .options = {{"where", "n=1"}}};
+    desired.traits["a"] = {.is_stateless = true, .sends_whole_records = true};
+    add_defaults(desired, actual);
+    return desired.actors["a"].options.contains("tombstones");
+  };
+  CAF_CHECK(!keeps());
+  actual.actors["pass"] = {"pass", "any", {"u"}, {"v"}};
+  actual.actors["sink"] = {"sink", "any", {"v"}};
+  actual.traits = {{"pass", {.is_stateless = true}}, {"sink", {.acts_exactly_once = true}}};
+  CAF_CHECK(keeps());
+  actual.traits["pass"] = {};
+  CAF_CHECK(!keeps());
+  desired.topics["u"].configs = {{"cleanup.policy", "compact"}};
+  CAF_CHECK(keeps());
+  actual.level = metadata::metadata_level::lowest_served;
+  CAF_CHECK(!keeps());
+}
+
+CAF_TEST(an actor keeps waiting for earlier ones while its type is unknown) {
+  actual.actors["a"] = desired.actors["a"] = {"a", "any", {"t"}};
+  actual.actors["a"].wait_for_upstream = true;
+  add_defaults(desired, actual);
+  CAF_CHECK(desired.actors["a"].wait_for_upstream == true);
+}
+
+CAF_TEST(an actor is marked if it makes the defaults of an actor outside its file wrong) {
+  actual.topics["u"] = actual.topics["raw"] = actual.topics["t"];
+  auto& stored = actual.actors["joiner"] = {"joiner", "any", {"t", "u"}};
+  desired.actors["parser"] = {"parser", "copy", {"raw"}, {"t"}};
+  CAF_CHECK(summary().starts_with("+parser!") && summary().contains("joiner has wait_for_upstream = true"));
+  stored.wait_for_upstream = true;
+  CAF_CHECK(summary().starts_with("+parser["));
+  stored = {"joiner", "copy", {"u"}, {"raw"}};
+  actual.traits["joiner"] = {.windows_show_results = true};
+  desired.actors["parser"].options = {{"window", "1h"}};
+  CAF_CHECK(summary().starts_with("+parser!") && summary().contains("joiner has timestamps = \"input\""));
+  stored.states_default_timestamps = true;
+  CAF_CHECK(summary().starts_with("+parser["));
+}
+
+CAF_TEST(new partitions are marked before a table or an actor that writes rows) {
+  desired.topics["t"].partitions = 4;
+  auto& reader = actual.actors["a"] = {.name = "a", .type = "any", .inputs = {"t"}};
+  actual.traits["a"] = {.writes_files = true, .acts_exactly_once = true};
+  CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]");
+  actual.traits["a"] = {.acts_exactly_once = true};
+  CAF_CHECK(summary().starts_with("~t!") && summary().contains("troupe actor wait a"));
+  reader.inputs = {"u"};
+  actual.actors["pass"] = {"pass", "any", {"t"}, {"u"}};
+  actual.traits["pass"] = {.is_stateless = true};
+  CAF_CHECK(summary().starts_with("~t!") && summary().contains("troupe actor wait a"));
+  reader = {.name = "a", .type = "any", .inputs = {"v"}, .tables = {"t"}};
+  CAF_CHECK(summary().starts_with("~t!") && summary().contains("as a table"));
+}
+
+CAF_TEST(an existing topic gets a default retention only once the upgrade is finalized) {
+  desired.dead_letter_topics = {"t"};
+  CAF_CHECK_EQUAL(summary(), "~t[retention.ms: 50 -> 2592000000 (default)]");
+  actual.level = metadata::metadata_level::lowest_served;
+  CAF_CHECK_EQUAL(summary(), "");
+  actual.topics["t"].overrides = {{"retention.ms", "2592000000"}};
+  CAF_CHECK_EQUAL(summary(), "");
 }
 
 CAF_TEST(late records are kept by default once the cluster can store that) {
