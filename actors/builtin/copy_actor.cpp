@@ -45,9 +45,8 @@ public:
   void operator()(const message& input, context& in) {
     using schema_client::contains_match;
     const auto& steps = *options_;
-    const auto is_kept_tombstone = steps.keeps_tombstones && input.has_key() && !input.has_value();
-    if ((steps.filter && !is_kept_tombstone && !contains_match(input.value(), *steps.filter))
-        || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
+    const auto passes_filter = !steps.filter || contains_match(input.value(), *steps.filter);
+    if ((!passes_filter && input.has_value()) || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
         || (steps.exclude && contains_match(input.value(), *steps.exclude)))
       return;
     auto& record = *record_;
@@ -56,8 +55,7 @@ public:
     // A tombstone must still delete its key in the outputs, unless that key comes from the value.
     if (input.has_value() ? !parse(record) : std::ranges::any_of(steps.key, is_inside_value))
       return;
-    const auto may_hold = [&](const field_condition& one) { return may_have_held(one, record); };
-    if (is_kept_tombstone ? !std::ranges::all_of(steps.where, may_hold) : !record.meets(steps.where))
+    if ((!passes_filter || !record.meets(steps.where)) && !is_kept_tombstone(record))
       return;
     auto output = input.forwarded();
     std::string key;
@@ -77,6 +75,19 @@ public:
   }
 
 private:
+  /// For a record that has not passed `filter` and `where`.
+  bool is_kept_tombstone(record_fields& record) const {
+    using rule = copy_options::tombstone_rule;
+    const auto& input = record.input();
+    if (input.has_value() || !input.has_key() || options_->tombstones == rule::drop
+        || !std::ranges::all_of(options_->where, [&](const auto& one) { return may_have_held(one, record); }))
+      return false;
+    if (options_->tombstones == rule::fail)
+      throw decode_error{"a tombstone without options.tombstones", input.key(),
+                         "it has no value to test; set that option to keep or drop"};
+    return true;
+  }
+
   /// False for a line that is no record, such as the header of a table.
   bool parse(record_fields& record) {
     if (options_->lines.is_used()) {
@@ -127,11 +138,11 @@ copy_options::copy_options(option_reader& read)
       exclude(filter_option(read, "exclude")), lines(read), nulls(read), numbers(read.value_fields("numbers")),
       where(read.conditions("where")), key(read.fields("key")), fields(read.value_fields("fields")),
       drop(read.value_fields("drop")) {
-  const auto tombstones = read.text("tombstones", "test");
-  if (tombstones != "keep" && tombstones != "test")
-    read.reject("tombstones", "must be keep or test");
+  if (const auto rule = read.text("tombstones", "drop"); rule == "keep" || rule == "fail")
+    tombstones = rule == "keep" ? tombstone_rule::keep : tombstone_rule::fail;
+  else if (rule != "drop")
+    read.reject("tombstones", "must be keep, drop or fail");
   read.since(metadata_level::kept_tombstones, {"tombstones"});
-  keeps_tombstones = tombstones == "keep";
   std::vector<field_path> used;
   auto check = [&](const std::string& option, const field_path& field) {
     used.push_back(field);

@@ -20,7 +20,10 @@ struct copy_options {
   std::vector<field_path> key;
   std::vector<field_path> fields;
   std::vector<field_path> drop;
-  bool keeps_tombstones = false; ///< they pass every test of the value
+
+  /// For a tombstone that is left out only because it has no value to test.
+  enum class tombstone_rule : std::uint8_t { drop, keep, fail };
+  tombstone_rule tombstones = tombstone_rule::drop;
 };
 
 handler_type copy_type();

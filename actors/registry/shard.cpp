@@ -312,10 +312,10 @@ private:
         return;
       auto& release = releases.resources.emplace_back(metadata::resource_kind::declaration, entry);
       for (const auto& owner : owners)
-        release.changes.push_back({owner, metadata::config_operation::remove});
+        release.changes.push_back({owner, metadata::config_operation::remove, {}});
     });
     if (!releases.resources.empty())
-      caf::anon_send(controller_, controller_request{{}, std::move(releases)});
+      caf::anon_send(controller_, controller_request{{}, std::move(releases), {}});
   }
 
   static call_reply refused_write(errc code) {

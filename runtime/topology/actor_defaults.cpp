@@ -41,8 +41,13 @@ void default_on_gap(metadata::actor_definition& actor, const defaults_context& c
 void default_upstream_wait(metadata::actor_definition& actor, const defaults_context& context) {
   const auto traits = context.traits.value_or(handler_traits{});
   const auto depends_on_order = (!traits.is_stateless || !actor.tables.empty()) && !traits.closes_in_rounds;
-  if (context.actors != nullptr && !actor.is_queue() && depends_on_order
-      && may_be_overtaken(actor, traits, *context.actors))
+  // While its program is down, it is unknown whether the type has timers.
+  const auto* stored = context.stored;
+  const auto has_waited =
+      !context.traits && stored != nullptr && stored->type == actor.type && stored->wait_for_upstream;
+  if (has_waited
+      || (context.actors != nullptr && !actor.is_queue() && depends_on_order
+          && may_be_overtaken(actor, traits, *context.actors)))
     actor.wait_for_upstream.default_to(true);
 }
 
@@ -80,12 +85,17 @@ void default_unknown_zones(metadata::actor_definition& actor, const defaults_con
     options.try_emplace("unknown_zones", "fail");
 }
 
-/// A tombstone has no value to test. If it were left out, the row that it deletes would stay.
+/// A tombstone has no value to test. To drop it may leave a row behind, and to pass it may show a key to the wrong
+/// readers, so the user must choose. An actor that has dropped them so far goes on, because it would otherwise stall.
 void default_tombstones(metadata::actor_definition& actor, const defaults_context& context) {
-  const auto tests_values = context.traits && context.traits->sends_whole_records
-                            && (actor.options.contains("where") || actor.options.contains("filter"));
-  if (tests_values && context.feeds_rows && context.level >= metadata::metadata_level::kept_tombstones)
-    actor.options.try_emplace("tombstones", "keep");
+  const auto tests_values = [](const metadata::actor_definition& one) {
+    return one.options.contains("where") || one.options.contains("filter");
+  };
+  const auto* stored = context.stored;
+  const auto has_dropped = stored != nullptr && tests_values(*stored) && !stored->options.contains("tombstones");
+  if (context.traits && context.traits->sends_whole_records && tests_values(actor) && !has_dropped
+      && context.level >= metadata::metadata_level::kept_tombstones)
+    actor.options.try_emplace("tombstones", "fail");
 }
 
 } // namespace

@@ -22,8 +22,8 @@ struct defaults_context {
   /// All actors of the cluster once this one is declared, by name. Null for an actor that a program runs itself, with
   /// cluster::run(): it has no disk, and cannot wait for other actors.
   const std::map<std::string, metadata::actor_definition>* actors = nullptr;
-  /// Whether its outputs can become the rows of a table, of another system or of a compacted topic.
-  bool feeds_rows = false;
+  /// Its present definition. Null for a new actor.
+  const metadata::actor_definition* stored = nullptr;
 };
 
 /// Sets the options that `declared` leaves out. Never call it for a definition that is read from a cluster.

@@ -1,9 +1,7 @@
 #include "runtime/topology/declared_defaults.hpp"
 
-#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/topology/actor_defaults.hpp"
 #include "runtime/topology/builtin_plan.hpp"
-#include "runtime/topology/kept_rows.hpp"
 
 #include <algorithm>
 #include <format>
@@ -12,52 +10,40 @@ namespace troupe::topology {
 
 namespace {
 
-/// All actors of a cluster, with what their defaults depend on.
-class actor_set {
-public:
-  /// As they are now.
-  explicit actor_set(const cluster_state& actual)
-      : actors_(actual.actors), traits_(actual.traits), keepers_(row_keepers(actors_, traits_)), level_(actual.level) {}
+using definitions = std::map<std::string, metadata::actor_definition>;
 
-  /// Once the file is applied.
-  actor_set(const cluster_state& actual, const desired_state& desired)
-      : actors_(desired.actors), traits_(desired.traits), level_(actual.level) {
-    for (const auto& [name, actor] : actual.actors)
-      if (!is_former_name(desired, name) && actors_.emplace(name, actor).second && actual.traits.contains(name))
-        traits_.emplace(name, actual.traits.at(name));
-    std::set<std::string> compacted;
-    for (const auto& [name, topic] : desired.topics)
-      if (metadata::value_or_empty(topic.configs, "cleanup.policy").contains("compact"))
-        compacted.insert(name);
-    keepers_ = row_keepers(actors_, traits_, compacted);
-  }
+/// Once the file is applied.
+definitions all_actors(const desired_state& desired, const cluster_state& actual) {
+  auto all = desired.actors;
+  for (const auto& [name, actor] : actual.actors)
+    if (!is_former_name(desired, name))
+      all.emplace(name, actor);
+  return all;
+}
 
-  worker::actor_graph graph() const { return graph_of(actors_); }
+/// Null for a new actor.
+const metadata::actor_definition* stored_definition(const desired_state& desired, const cluster_state& actual,
+                                                    const std::string& name) {
+  auto found = actual.actors.find(name);
+  if (found == actual.actors.end() && desired.former_names.contains(name))
+    found = actual.actors.find(desired.former_names.at(name));
+  return found == actual.actors.end() ? nullptr : &found->second;
+}
 
-  metadata::actor_definition completed(const metadata::actor_definition& actor) const {
-    const auto feeds_rows = std::ranges::any_of(actor.outputs, [&](const auto& one) { return keepers_.contains(one); });
-    return with_defaults(
-        actor,
-        {.traits = find_traits(traits_, actor.name), .level = level_, .actors = &actors_, .feeds_rows = feeds_rows});
-  }
-
-private:
-  std::map<std::string, metadata::actor_definition> actors_;
-  actor_traits traits_;
-  std::map<std::string, std::string> keepers_;
-  metadata::metadata_level level_;
-};
-
-/// The options that an actor has among its defaults `then`, and not `now`.
-std::vector<std::string_view> new_defaults(const metadata::actor_definition& now,
-                                           const metadata::actor_definition& then) {
+/// The options that a stored actor needs among the actors `after`, and does not need among the present ones.
+std::vector<std::string_view> newly_needed_options(const metadata::actor_definition& stored,
+                                                   const cluster_state& actual, const definitions& after) {
+  const auto among = [&](const definitions& actors) {
+    return with_defaults(stored,
+                         {.traits = find_traits(actual.traits, stored.name), .level = actual.level, .actors = &actors});
+  };
+  const auto now = among(actual.actors);
+  const auto then = among(after);
   std::vector<std::string_view> options;
   if (then.wait_for_upstream && !now.wait_for_upstream)
     options.emplace_back("wait_for_upstream = true");
   if (then.timestamps != now.timestamps && then.timestamps == metadata::actor_timestamps::input)
     options.emplace_back("timestamps = \"input\"");
-  if (then.options.contains("tombstones") && !now.options.contains("tombstones"))
-    options.emplace_back("options.tombstones = \"keep\"");
   return options;
 }
 
@@ -69,21 +55,17 @@ bool is_former_name(const desired_state& desired, const std::string& actor) {
 
 void add_defaults(desired_state& desired, const cluster_state& actual) {
   desired.stated_actors = desired.actors;
-  const actor_set all{actual, desired};
-  for (auto& [name, actor] : desired.actors) {
-    actor = all.completed(actor);
-    // While its program is down, it is unknown whether the type has timers.
-    if (const auto stored = actual.actors.find(name); stored != actual.actors.end() && !desired.traits.contains(name)
-                                                      && stored->second.type == actor.type
-                                                      && stored->second.wait_for_upstream)
-      actor.wait_for_upstream.default_to(true);
-  }
+  const auto all = all_actors(desired, actual);
+  for (auto& [name, actor] : desired.actors)
+    actor = with_defaults(actor, {.traits = find_traits(desired.traits, name),
+                                  .level = actual.level,
+                                  .actors = &all,
+                                  .stored = stored_definition(desired, actual, name)});
 }
 
 void mark_outdated_defaults(const desired_state& desired, const cluster_state& actual, plan& planned) {
-  const actor_set before{actual};
-  const actor_set after{actual, desired};
-  const auto graph = after.graph();
+  const auto after = all_actors(desired, actual);
+  const auto graph = graph_of(after);
   std::map<std::string, std::vector<std::string_view>> needed;
   for (auto& [what, how] : planned.changes) {
     if (!std::holds_alternative<configure_actor>(how))
@@ -95,8 +77,8 @@ void mark_outdated_defaults(const desired_state& desired, const cluster_state& a
     for (const auto& name : connected) {
       if (desired.actors.contains(name) || desired.dropped_actors.contains(name))
         continue;
-      if (const auto& stored = actual.actors.at(name); !needed.contains(name))
-        needed[name] = new_defaults(before.completed(stored), after.completed(stored));
+      if (!needed.contains(name))
+        needed[name] = newly_needed_options(actual.actors.at(name), actual, after);
       for (const auto option : needed.at(name))
         what.discard(std::format(
             "the results may be wrong until actor {} has {}; first set that in its file, and apply it", name, option));

@@ -1,7 +1,9 @@
-// Where the last record of each key is kept as a row, so that the order of a key's records and its deletion matter.
+// Where the last record of each key is kept as a row, so that the order of a key's records matters.
 #pragma once
 
 #include "runtime/topology/state.hpp"
+
+#include <optional>
 
 namespace troupe::topology {
 
@@ -13,9 +15,9 @@ constexpr bool passes_records_on(const handler_traits& traits) {
   return traits.is_stateless || traits.posts_records || traits.delays_records;
 }
 
-/// By topic whose records can become rows: an actor that keeps those in a table or in another system. The records may
-/// first pass through other actors. A topic that leads only to one in `compacted` has an empty name.
-std::map<std::string, std::string> row_keepers(const std::map<std::string, metadata::actor_definition>& actors,
-                                               const actor_traits& traits, const std::set<std::string>& compacted = {});
+/// An actor that keeps the records of this topic in a table or in another system. They may first pass through others.
+std::optional<std::string> find_row_keeper(const std::string& topic,
+                                           const std::map<std::string, metadata::actor_definition>& actors,
+                                           const actor_traits& traits);
 
 } // namespace troupe::topology

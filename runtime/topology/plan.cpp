@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 
 namespace troupe::topology {
 
@@ -124,24 +125,29 @@ public:
   }
 
 private:
+  /// Among the actors that this plan leaves as they are.
+  bool has_other_actor(const auto& matches) const {
+    return std::ranges::any_of(actual_.actors, [&](const auto& one) {
+      return matches(one.second) && !is_declared(one.first)
+             && !(prunes_ && desired_.dropped_actors.contains(one.first));
+    });
+  }
+
   /// A dead letter waits for a person, so it is kept as long as in NAME-failed, unless the cluster keeps it longer.
   desired_topic with_letter_retention(const std::string& name, desired_topic topic,
                                       const std::string& default_ms) const {
     constexpr std::chrono::milliseconds letter_retention = std::chrono::days{30};
     const auto usual_ms = strings::to_number<std::int64_t>(default_ms).value_or(-1);
-    if (desired_.dead_letter_topics.contains(name) && usual_ms >= 0 && usual_ms < letter_retention.count())
+    const auto has_letters = desired_.dead_letter_topics.contains(name)
+                             || has_other_actor([&](const auto& actor) { return actor.dead_letter_topic == name; });
+    if (has_letters && usual_ms >= 0 && usual_ms < letter_retention.count())
       topic.configs.try_emplace("retention.ms", std::to_string(letter_retention.count()));
     return topic;
   }
 
   bool is_table(const std::string& name) const {
-    const auto reads_it = [&](const auto& one) { return std::ranges::contains(one.second.tables, name); };
-    const auto stays_as_it_is = [&](const auto& one) {
-      return !is_declared(one.first) && !(prunes_ && desired_.dropped_actors.contains(one.first));
-    };
-    return std::ranges::any_of(desired_.actors, reads_it) || std::ranges::any_of(actual_.actors, [&](const auto& one) {
-             return reads_it(one) && stays_as_it_is(one);
-           });
+    const auto reads_it = [&](const auto& actor) { return std::ranges::contains(actor.tables, name); };
+    return std::ranges::any_of(desired_.actors | std::views::values, reads_it) || has_other_actor(reads_it);
   }
 
   desired_topic with_default_retention(const std::string& name, desired_topic topic,
@@ -195,7 +201,9 @@ private:
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
         what.discard("keys move to other instances of actor " + reader + ", but their state does not"
                      + rescale_advice(reader));
-    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits}))
+    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits}).or_else([&] {
+          return discards_of(growth_transition{name, desired_.actors, desired_.traits});
+        }))
       what.discard(std::move(*loss));
     for (const auto& [reader, actor] : desired_.actors)
       if (existing == 1 && std::ranges::contains(actor.inputs, name) && claims_one_file(actor))

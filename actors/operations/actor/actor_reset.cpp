@@ -217,18 +217,24 @@ result<void> note_repeated_outputs(admin_client& admin, actor_reset& plan) {
   return {};
 }
 
+bool skips_any_input(const admin_client::topic_offsets& starts) {
+  return std::ranges::any_of(starts | std::views::values | std::views::join,
+                             [](const auto& start) { return start.second > offset{0}; });
+}
+
 /// Whether a reset to `starts` is known to handle the record of this dead letter again. One of a timer or a window has
 /// no record. One of a call, or of a record in a topic of the actor's own, does not have the offset of its input.
-bool is_read_again(const client::received_record& letter, const admin_client::topic_offsets& starts) {
+bool is_read_again(const client::received_record& letter, admin_client::topic_offsets& starts,
+                   admin_client::topic_offsets& ends) {
   std::map<std::string_view, std::string_view> last;
   for (const auto& header : letter.headers())
     last[header.key] = header.value.value_or("");
-  if (last["troupe.origin.topic"].empty())
-    return true;
-  const auto input = starts.find(std::string{last["troupe.origin.topic"]});
+  const std::string topic{last["troupe.origin.topic"]};
+  const auto at = strings::to_number<std::int64_t>(last["troupe.origin.offset"]);
+  if (!at || !starts.contains(topic))
+    return topic.empty() || !skips_any_input(starts);
   const partition_id partition{strings::to_number<std::int32_t>(last["troupe.origin.partition"]).value_or(-1)};
-  const offset at{strings::to_number<std::int64_t>(last["troupe.origin.offset"]).value_or(-1)};
-  return input != starts.end() && input->second.contains(partition) && input->second.at(partition) <= at;
+  return starts[topic][partition] <= offset{*at} && offset{*at} < ends[topic][partition]; // it may be a new topic
 }
 
 /// Whether a replay has sent letters to a topic that the plan empties, where the actor has not handled them yet.
@@ -247,22 +253,33 @@ result<bool> has_unhandled_replays(admin_client& admin, const actor_reset& plan)
   return read.transform([&] { return has_replays; });
 }
 
-/// For a plan that passes the dead letters. A user who may not read them does not pass them either.
-result<void> note_abandoned_letters(admin_client& admin, const metadata::actor_definition& actor, actor_reset& plan) {
-  if (std::ranges::all_of(*plan.offsets | std::views::values | std::views::join,
-                          [](const auto& start) { return start.second == offset{0}; }))
-    return {};
+/// Whether a plan that passes the dead letters may not read the record of one again.
+result<bool> has_abandoned_letters(admin_client& admin, const metadata::actor_definition& actor,
+                                   admin_client::topic_offsets starts) {
+  admin_client::topic_offsets ends;
+  for (const auto& input : actor.inputs)
+    if (auto listed = admin.list_offsets(input, admin_client::latest))
+      ends[input] = std::move(*listed);
+    else
+      return fail(std::move(listed));
   auto abandons_any = false;
   auto check = [&](partition_id, const client::received_record& letter, bool can_be_sent) {
-    abandons_any |= can_be_sent && !is_read_again(letter, *plan.offsets);
+    abandons_any |= can_be_sent && !is_read_again(letter, starts, ends);
   };
-  const auto are_checked = count_waiting_letters(admin, actor, {.letters_max = SIZE_MAX, .on_letter = check})
-                               .transform([](const letter_count& count) { return count.is_complete; });
-  const auto has_replays = has_unhandled_replays(admin, plan);
-  for (const auto* read : {&are_checked, &has_replays})
+  return count_waiting_letters(admin, actor, {.letters_max = SIZE_MAX, .on_letter = check})
+      .transform(
+          [&](const letter_count& count) { return abandons_any || (!count.is_complete && skips_any_input(starts)); });
+}
+
+/// For a plan that moves the offsets. A user who may not read the dead letters does not pass them either.
+result<void> note_abandoned_letters(admin_client& admin, const metadata::actor_definition& actor, actor_reset& plan) {
+  const auto has_letters =
+      plan.dead_letter_topic.empty() ? result<bool>{false} : has_abandoned_letters(admin, actor, *plan.offsets);
+  const auto has_replays = skips_any_input(*plan.offsets) ? has_unhandled_replays(admin, plan) : result<bool>{false};
+  for (const auto* read : {&has_letters, &has_replays})
     if (!*read && admin_requests::is_unavailable(read->error()))
       return std::unexpected{read->error()};
-  if (abandons_any || !are_checked.value_or(true) || has_replays.value_or(false))
+  if (has_letters.value_or(false) || has_replays.value_or(false))
     plan.risks.push_back(std::format("it gives up dead letters whose records it may not read again; first skip them or "
                                      "send them back with `troupe actor replay {0}`, and run `troupe actor wait {0}`",
                                      actor.name));
@@ -343,7 +360,7 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   }
   if (where)
     note_forgotten_asks(admin, plan);
-  if (auto noted = plan.dead_letter_topic.empty() ? result<void>{} : note_abandoned_letters(admin, actor, plan); !noted)
+  if (auto noted = where ? note_abandoned_letters(admin, actor, plan) : result<void>{}; !noted)
     return fail(std::move(noted));
   if (auto noted = reads_again && target->is_placed ? note_repeated_outputs(admin, plan) : result<void>{}; !noted)
     return fail(std::move(noted));

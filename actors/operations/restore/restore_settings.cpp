@@ -81,6 +81,21 @@ result<void> leave_out_foreign_owners(admin_client& admin, const restore_plan& p
   });
 }
 
+/// A right on a topic's copy under another name ends no later than the right that it was copied from.
+void add_owners_of_renamed_acls(const restore_plan& plan, metadata::owners_by_entry& saved) {
+  for (const auto& topic : plan.topics) {
+    if (topic.name == topic.source_name)
+      continue;
+    for (const auto& acl : plan.acls) {
+      auto original = acl;
+      original.name = topic.source_name;
+      const auto* owners = plan.snapshot.image->declarations().find(metadata::declared_entry(original));
+      if (owners != nullptr && acl.name == topic.name && acl.permission == metadata::acl_permission::allow)
+        saved[metadata::declared_entry(acl)] = *owners;
+    }
+  }
+}
+
 /// The owners of what the restore brings back, so that a grant still ends with its actor and a file can still prune.
 result<void> restore_declarations(admin_client& admin, const restore_plan& plan, restore_outcome& outcome) {
   std::set<std::string> entries;
@@ -103,6 +118,7 @@ result<void> restore_declarations(admin_client& admin, const restore_plan& plan,
     if (entries.contains(entry) || (is_whole && is_setting))
       saved[entry] = owners;
   });
+  add_owners_of_renamed_acls(plan, saved);
   if (saved.empty())
     return {};
   auto restored =

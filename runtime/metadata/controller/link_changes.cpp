@@ -88,6 +88,15 @@ void inherit_acls(const metadata_image& image, cluster_link& link) {
   link.acls.assign_range(acls);
 }
 
+/// Whether a topic from that cluster has been promoted here. The copied ACLs may then serve its clients.
+bool has_promoted_topic(const metadata_image& image, const std::string& source_cluster_id) {
+  auto is_found = false;
+  image.for_each_topic([&](const topic& one) {
+    is_found |= one.mirror && !one.is_mirror() && one.mirror->source_cluster_id == source_cluster_id;
+  });
+  return is_found;
+}
+
 } // namespace
 
 error link_control::alter(const alter_link& what) {
@@ -141,7 +150,10 @@ error link_control::create(const alter_link& what) {
     return {errc::policy_violation, "a cluster can have at most " + std::to_string(links_max) + " links"};
   if (auto wrong = check_settings(image(), what); wrong != errc::none)
     return wrong;
-  add({link_record{{what.name, what.settings, what.source}}});
+  cluster_link link{what.name, what.settings, what.source};
+  if (!has_promoted_topic(image(), what.source.cluster_id))
+    inherit_acls(image(), link);
+  add({link_record{std::move(link)}});
   return {};
 }
 

@@ -157,6 +157,21 @@ def after_a_failback_a_link_revokes_what_an_earlier_one_has_copied_unless_it_was
 
 
 @cases.case
+def a_link_that_is_created_again_revokes_what_its_predecessor_has_copied():
+    reading = "--user", "revoked", "--operation", "read", "--topic", "orders"
+    with secured() as primary, secured() as standby:
+        primary.create_topic("orders")
+        primary.run("acl", "add", *reading)
+        link = "link", "create", "dr", "--source", primary.address, "--acls", "User:.*"
+        standby.run(*link)
+        expect(lambda: len(standby.command("acl", "list")), 1, "the copied ACLs")
+        standby.run("link", "delete", "dr", "--delete-mirrors", "--yes")
+        primary.run("acl", "remove", *reading)
+        standby.run(*link)
+        expect(lambda: standby.command("acl", "list"), [], "the ACLs under the second link")
+
+
+@cases.case
 def a_file_without_the_line_grants_nothing():
     with secured() as broker:
         for more in ("", "grant_acls = false"):

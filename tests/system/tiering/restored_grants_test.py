@@ -77,5 +77,19 @@ def a_deleted_topic_under_a_new_name_gets_no_right_that_was_revoked_since():
         check_equal(acls, [("User:denied", "allow"), ("User:denied", "deny"), ("User:kept", "allow")], "its ACLs")
 
 
+@cases.case
+def the_rights_on_a_copy_under_a_new_name_end_with_their_actor_and_file():
+    with StoreCluster(new_store(), **SECURED) as brokers:
+        file = brokers.folder / "shop.toml"
+        file.write_text(KEPT + DROPPED)
+        brokers.members[0].run("apply", file)
+        brokers.await_backup("orders", "copies")
+        brokers.restore(f"--cluster={brokers.cluster_id()}", "--topic", "orders", "--as", "snapshot")
+        check_equal([row["name"] for row in brokers.command("acl", "list")].count("snapshot"), 2, "the copied ACLs")
+        file.write_text(KEPT[: KEPT.index("actor =")])
+        brokers.members[0].run("apply", file, "--prune", "--yes")
+        check_equal(principals(brokers), [], "the ACLs after --prune")
+
+
 if __name__ == "__main__":
     main(cases)

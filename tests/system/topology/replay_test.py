@@ -515,6 +515,14 @@ def a_reset_abandons_no_letter_whose_record_it_does_not_read_again(broker):
 
 
 @cases.case
+def a_reset_abandons_no_letter_of_an_input_that_was_created_again(broker):
+    make_letters(broker, "renewed", STATELESS)
+    broker.run("topic", "delete", "renewed-in", "--yes")
+    deploy(broker, "renewed", STATELESS, "", is_broken=False)
+    check_contains(broker.refused("actor", "reset", "renewed", "--yes"), "troupe actor replay renewed", "--force")
+
+
+@cases.case
 def a_replay_asks_before_it_overwrites_the_row_of_a_table(broker):
     make_letters(broker, "rates", STATELESS)
     deploy(broker, "prices", STATELESS, 'tables = ["rates-out"]', is_broken=False)

@@ -259,15 +259,17 @@ CAF_TEST(a tombstone is skipped where a field is needed) {
   CAF_CHECK_EQUAL(copied("key = 'n'", std::nullopt), "");
 }
 
-CAF_TEST(a copy that keeps tombstones passes one if its row may have passed) {
+CAF_TEST(the user chooses what a copy does with a tombstone whose row may have passed) {
   for (const std::string test : {"where = 'country=DE'", "where = ['country=DE', 'key=k']", "filter = 'DE'",
                                  "where = 'key=other or total>5 and key=k'"}) {
+    check_has(copied(test, std::nullopt), "set that option to keep or drop");
     CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'keep'", std::nullopt), "k tombstone");
-    CAF_CHECK_EQUAL(copied(test, std::nullopt), "");
+    CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'drop'", std::nullopt), "");
   }
-  for (const std::string test :
-       {"where = 'country=DE and key=other'", "where = 'header.op=insert'", "key_filter = 'x'"})
-    CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'keep'", std::nullopt), "");
+  for (const auto* test : {"where = 'country=DE and key=other'", "where = 'header.op=insert'", "where = 'value!=null'",
+                           "key_filter = 'x'\nfilter = 'DE'"})
+    CAF_CHECK_EQUAL(copied(test, std::nullopt), "");
+  CAF_CHECK_EQUAL(copied("where = 'key=k'", std::nullopt), "k tombstone");
 }
 
 CAF_TEST(the day on which the clocks go back has 25 hours) {

@@ -381,25 +381,22 @@ CAF_TEST(an actor with timers or with state and several inputs waits for the act
   CAF_CHECK(!waits({"t"}, {.takes_timers = true, .delays_records = true}));
 }
 
-CAF_TEST(a copy keeps tombstones if its outputs reach rows) {
-  auto keeps = [&] {
-    desired.actors["a"] = {
-        .name = "a", .type = "copy", .inputs = {"t"}, .outputs = {"u"}, .options = {{"where", "n=1"}}};
-    desired.traits["a"] = {.is_stateless = true, .sends_whole_records = true};
+CAF_TEST(a copy fails at a tombstone by default unless it has dropped them so far) {
+  const metadata::actor_definition stated{.name = "a", .type = "copy", .inputs = {"t"}, .options = {{"where", "n=1"}}};
+  auto fails = [&] {
+    desired.actors["a"] = stated;
+    desired.traits["a"] = {.sends_whole_records = true};
     add_defaults(desired, actual);
     return desired.actors["a"].options.contains("tombstones");
   };
-  CAF_CHECK(!keeps());
-  actual.actors["pass"] = {"pass", "any", {"u"}, {"v"}};
-  actual.actors["sink"] = {"sink", "any", {"v"}};
-  actual.traits = {{"pass", {.is_stateless = true}}, {"sink", {.acts_exactly_once = true}}};
-  CAF_CHECK(keeps());
-  actual.traits["pass"] = {};
-  CAF_CHECK(!keeps());
-  desired.topics["u"].configs = {{"cleanup.policy", "compact"}};
-  CAF_CHECK(keeps());
+  CAF_CHECK(fails());
+  actual.actors = desired.actors;
+  CAF_CHECK(fails());
+  actual.actors["a"] = stated;
+  CAF_CHECK(!fails());
+  actual.actors.clear();
   actual.level = metadata::metadata_level::lowest_served;
-  CAF_CHECK(!keeps());
+  CAF_CHECK(!fails());
 }
 
 CAF_TEST(an actor keeps waiting for earlier ones while its type is unknown) {
@@ -437,6 +434,17 @@ CAF_TEST(new partitions are marked before a table or an actor that writes rows) 
   CAF_CHECK(summary().starts_with("~t!") && summary().contains("troupe actor wait a"));
   reader = {.name = "a", .type = "any", .inputs = {"v"}, .tables = {"t"}};
   CAF_CHECK(summary().starts_with("~t!") && summary().contains("as a table"));
+  desired.actors["b"] = {.name = "b", .type = "copy", .inputs = {"v"}, .tables = {"t"}};
+  actual.topics["v"] = actual.topics["t"];
+  actual.actors.clear();
+  CAF_CHECK(summary().starts_with("~t!") && summary().contains("actor b reads t as a table"));
+}
+
+CAF_TEST(a topic keeps the retention of dead letters that an actor of another file writes) {
+  actual.topics["t"].overrides = {{"retention.ms", "2592000000"}};
+  CAF_CHECK(summary().starts_with("~t!"));
+  actual.actors["other"].dead_letter_topic = "t";
+  CAF_CHECK_EQUAL(summary(), "");
 }
 
 CAF_TEST(an existing topic gets a default retention only once the upgrade is finalized) {
