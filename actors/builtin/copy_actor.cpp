@@ -13,10 +13,14 @@ std::unique_ptr<RE2> filter_option(option_reader& read, const std::string& key) 
   return read.pattern(key);
 }
 
+bool is_field_of_row(const field_path& field) {
+  return is_inside_value(field) && !schema_client::header_name_of(field);
+}
+
 /// A tombstone does not show which value its row had, so any comparison with a field of that may have held.
 bool may_have_held(const field_condition& condition, record_fields& tombstone) {
   if (const auto& one = condition.comparison)
-    return (is_inside_value(one->field) && !schema_client::header_name_of(one->field)) || tombstone.meets({condition});
+    return is_field_of_row(one->field) || tombstone.meets({condition});
   return std::ranges::any_of(condition.alternatives, [&](const auto& all) {
     return std::ranges::all_of(all, [&](const auto& part) { return may_have_held(part, tombstone); });
   });
@@ -40,14 +44,19 @@ public:
                       || !kept_.empty() || !dropped_.empty();
     reads_fields_ = !options_->numbers.empty() || !kept_.empty() || !dropped_.empty()
                     || std::ranges::any_of(options_->key, is_inside_value);
+    const auto reads_field = [](const auto& one) { return std::ranges::any_of(one.fields(), is_field_of_row); };
+    chooses_for_tombstones_ =
+        options_->tombstones != copy_options::tombstone_rule::test
+        && (options_->filter || options_->exclude || std::ranges::any_of(options_->where, reads_field));
   }
 
   void operator()(const message& input, context& in) {
     using schema_client::contains_match;
     const auto& steps = *options_;
-    const auto passes_filter = !steps.filter || contains_match(input.value(), *steps.filter);
-    if ((!passes_filter && input.has_value()) || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
-        || (steps.exclude && contains_match(input.value(), *steps.exclude)))
+    const auto is_untestable = chooses_for_tombstones_ && input.has_key() && !input.has_value();
+    if ((steps.filter && !is_untestable && !contains_match(input.value(), *steps.filter))
+        || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
+        || (steps.exclude && !is_untestable && contains_match(input.value(), *steps.exclude)))
       return;
     auto& record = *record_;
     const auto releaser = record.releaser();
@@ -55,7 +64,7 @@ public:
     // A tombstone must still delete its key in the outputs, unless that key comes from the value.
     if (input.has_value() ? !parse(record) : std::ranges::any_of(steps.key, is_inside_value))
       return;
-    if ((!passes_filter || !record.meets(steps.where)) && !is_kept_tombstone(record))
+    if (is_untestable ? !is_kept_tombstone(record) : !record.meets(steps.where))
       return;
     auto output = input.forwarded();
     std::string key;
@@ -75,15 +84,13 @@ public:
   }
 
 private:
-  /// For a record that has not passed `filter` and `where`.
   bool is_kept_tombstone(record_fields& record) const {
     using rule = copy_options::tombstone_rule;
-    const auto& input = record.input();
-    if (input.has_value() || !input.has_key() || options_->tombstones == rule::drop
+    if (options_->tombstones == rule::drop
         || !std::ranges::all_of(options_->where, [&](const auto& one) { return may_have_held(one, record); }))
       return false;
     if (options_->tombstones == rule::fail)
-      throw decode_error{"a tombstone without options.tombstones", input.key(),
+      throw decode_error{"a tombstone without options.tombstones", record.input().key(),
                          "it has no value to test; set that option to keep or drop"};
     return true;
   }
@@ -123,6 +130,7 @@ private:
   std::optional<copy_options> options_;
   std::vector<std::string_view> kept_;
   std::vector<std::string_view> dropped_;
+  bool chooses_for_tombstones_ = false;
   bool rewrites_value_ = false;
   bool reads_fields_ = false; ///< of the value, apart from `where`
   // These only keep their memory from one record to the next.
@@ -138,9 +146,11 @@ copy_options::copy_options(option_reader& read)
       exclude(filter_option(read, "exclude")), lines(read), nulls(read), numbers(read.value_fields("numbers")),
       where(read.conditions("where")), key(read.fields("key")), fields(read.value_fields("fields")),
       drop(read.value_fields("drop")) {
-  if (const auto rule = read.text("tombstones", "drop"); rule == "keep" || rule == "fail")
-    tombstones = rule == "keep" ? tombstone_rule::keep : tombstone_rule::fail;
-  else if (rule != "drop")
+  const std::map<std::string, tombstone_rule> rules{
+      {"drop", tombstone_rule::drop}, {"keep", tombstone_rule::keep}, {"fail", tombstone_rule::fail}};
+  if (const auto rule = rules.find(read.text("tombstones")); rule != rules.end())
+    tombstones = rule->second;
+  else if (read.has("tombstones"))
     read.reject("tombstones", "must be keep, drop or fail");
   read.since(metadata_level::kept_tombstones, {"tombstones"});
   std::vector<field_path> used;

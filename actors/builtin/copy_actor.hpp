@@ -21,9 +21,10 @@ struct copy_options {
   std::vector<field_path> fields;
   std::vector<field_path> drop;
 
-  /// For a tombstone that is left out only because it has no value to test.
-  enum class tombstone_rule : std::uint8_t { drop, keep, fail };
-  tombstone_rule tombstones = tombstone_rule::drop;
+  /// For a tombstone whose row may have passed the tests of the value. A definition without the option tests it like an
+  /// empty value.
+  enum class tombstone_rule : std::uint8_t { test, drop, keep, fail };
+  tombstone_rule tombstones = tombstone_rule::test;
 };
 
 handler_type copy_type();

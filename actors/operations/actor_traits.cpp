@@ -1,6 +1,7 @@
 #include "actors/operations/actor_traits.hpp"
 
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/operations/actor/repeats.hpp"
 #include "actors/worker/any_thread/reported_traits.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/topology/actor_status.hpp"
@@ -53,7 +54,8 @@ result<std::optional<std::string>> row_loss_by_growth(admin_client& admin, const
     topology::actor_traits traits;
     for (const auto& [name, actor] : actors)
       traits[name] = known_traits(actor, workers).value_or(handler_traits{});
-    return topology::discards_of(topology::growth_transition{topic, actors, traits});
+    const auto is_compacted = [&](const std::string& name) { return is_compacted_topic(admin, name).value_or(false); };
+    return topology::discards_of(topology::growth_transition{topic, actors, traits, is_compacted});
   });
 }
 

@@ -39,4 +39,13 @@ std::vector<record> table_retention_records(const metadata_image& image) {
   return endless_retention_records(image, tables);
 }
 
+config_overrides with_table_retention(const metadata_image& image, std::string_view topic_name,
+                                      config_overrides configs) {
+  const auto reads_it = [&](const auto& actor) { return std::ranges::contains(tables_of(actor.value), topic_name); };
+  if (image.level() >= metadata_level::retention_from_write && !chooses_retention(configs)
+      && std::ranges::any_of(image.actors(), reads_it))
+    configs.emplace("retention.ms", "-1");
+  return configs;
+}
+
 } // namespace troupe::metadata

@@ -20,5 +20,8 @@ std::vector<record> table_retention_records(const metadata_image& image, const c
                                             const config_overrides& after);
 /// The same for the tables of all actors.
 std::vector<record> table_retention_records(const metadata_image& image);
+/// The configs of a new topic, without a retention if an actor reads it as a table already.
+config_overrides with_table_retention(const metadata_image& image, std::string_view topic_name,
+                                      config_overrides configs);
 
 } // namespace troupe::metadata

@@ -86,14 +86,16 @@ void default_unknown_zones(metadata::actor_definition& actor, const defaults_con
 }
 
 /// A tombstone has no value to test. To drop it may leave a row behind, and to pass it may show a key to the wrong
-/// readers, so the user must choose. An actor that has dropped them so far goes on, because it would otherwise stall.
+/// readers, so the user must choose. An actor that has tested them as empty values goes on, because it would otherwise
+/// stall.
 void default_tombstones(metadata::actor_definition& actor, const defaults_context& context) {
   const auto tests_values = [](const metadata::actor_definition& one) {
-    return one.options.contains("where") || one.options.contains("filter");
+    return one.options.contains("where") || one.options.contains("filter") || one.options.contains("exclude");
   };
   const auto* stored = context.stored;
-  const auto has_dropped = stored != nullptr && tests_values(*stored) && !stored->options.contains("tombstones");
-  if (context.traits && context.traits->sends_whole_records && tests_values(actor) && !has_dropped
+  const auto has_tested = stored != nullptr && stored->type == actor.type && tests_values(*stored)
+                          && !stored->options.contains("tombstones");
+  if (context.traits && context.traits->sends_whole_records && tests_values(actor) && !has_tested
       && context.level >= metadata::metadata_level::kept_tombstones)
     actor.options.try_emplace("tombstones", "fail");
 }

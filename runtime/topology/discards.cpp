@@ -101,11 +101,13 @@ std::optional<std::string> discards_of(const growth_transition& change) {
       return std::format("actor {} reads {} as a table, where an old row in a key's former partition can outlive the "
                          "key's deletion; use a new topic instead",
                          name, change.topic);
-  return find_row_keeper(change.topic, change.actors, change.traits).transform([&](const std::string& keeper) {
-    return std::format("an older record of a key can overwrite a newer one in the rows of actor {0}; first stop the "
-                       "producers of {1}, and run `troupe actor wait {0}`",
-                       keeper, change.topic);
-  });
+  return find_kept_rows(change.topic, change.actors, change.traits, change.is_compacted)
+      .transform([&](const std::string& place) {
+        return std::format(
+            "an older record of a key can overwrite a newer one in {}; first stop the producers of {}, and "
+            "run `troupe actor wait`",
+            place, change.topic);
+      });
 }
 
 std::vector<std::string> discards_of(const actor_transition& change) {

@@ -5,6 +5,7 @@
 
 #include <troupe/handler_traits.hpp>
 
+#include <functional>
 #include <optional>
 
 namespace troupe::topology {
@@ -45,6 +46,7 @@ struct growth_transition {
   const std::string& topic;
   const std::map<std::string, metadata::actor_definition>& actors;
   const actor_traits& traits;
+  std::function<bool(const std::string& topic)> is_compacted;
 };
 
 /// A message with its remedy, if an actor keeps the last record of each key and could then take an older one for it.

@@ -3,6 +3,7 @@
 
 #include "runtime/topology/state.hpp"
 
+#include <functional>
 #include <optional>
 
 namespace troupe::topology {
@@ -15,9 +16,11 @@ constexpr bool passes_records_on(const handler_traits& traits) {
   return traits.is_stateless || traits.posts_records || traits.delays_records;
 }
 
-/// An actor that keeps the records of this topic in a table or in another system. They may first pass through others.
-std::optional<std::string> find_row_keeper(const std::string& topic,
-                                           const std::map<std::string, metadata::actor_definition>& actors,
-                                           const actor_traits& traits);
+/// Where the records of this topic are kept by key, such as "actor billing". They may first pass through other actors.
+/// That excludes the topic itself, and the state of its own readers, which a rescale keeps in order.
+std::optional<std::string> find_kept_rows(const std::string& topic,
+                                          const std::map<std::string, metadata::actor_definition>& actors,
+                                          const actor_traits& traits,
+                                          const std::function<bool(const std::string& topic)>& is_compacted);
 
 } // namespace troupe::topology

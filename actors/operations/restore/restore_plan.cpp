@@ -266,7 +266,13 @@ void leave_out_revoked(const restore_target& target, restore_plan& plan) {
       names.push_back("user '" + *plan.deleted_users.insert(user).first + "'");
   });
   std::erase_if(plan.acls, [&](const metadata::acl_binding& acl) {
-    const auto is_deleted = target.deleted_acls.contains(metadata::deletion_name(acl));
+    // A new copy of a topic needs its denials, even if an earlier copy of that name has had them.
+    const auto is_new_copy = [&](const topic_plan& topic) {
+      return topic.action == topic_action::create && topic.name != topic.source_name && topic.name == acl.name;
+    };
+    const auto is_deleted =
+        target.deleted_acls.contains(metadata::deletion_name(acl))
+        && (acl.permission != metadata::acl_permission::deny || std::ranges::none_of(plan.topics, is_new_copy));
     if (is_deleted)
       names.push_back("an ACL of " + acl.principal + " on '" + acl.name + "'");
     return is_deleted;

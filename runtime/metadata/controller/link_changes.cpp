@@ -74,27 +74,33 @@ std::vector<record> copied_acl_records(const metadata_image& image, const cluste
   return records;
 }
 
-/// Adds to the link's ACLs those of its principals that an earlier link has copied from the same cluster.
+bool covers_any_topic(const acl_binding& acl, const std::set<std::string>& topics) {
+  if (acl.pattern != acl_pattern::prefixed)
+    return acl.name == "*" ? !topics.empty() : topics.contains(acl.name);
+  const auto first = topics.lower_bound(acl.name);
+  return first != topics.end() && first->starts_with(acl.name);
+}
+
+/// Takes over the rights on topics that an earlier link has copied from the same cluster, so that no mirror is more
+/// open than its source. It leaves alone what this cluster's own clients may depend on: a right that covers a writable
+/// topic, the rights on other resources, and all denials.
 void inherit_acls(const metadata_image& image, cluster_link& link) {
   if (link.settings.acl_principals.empty())
     return;
+  std::set<std::string> writable;
+  image.for_each_topic([&](const topic& one) {
+    if (!one.is_mirror() && traits_of(one.name).is_mirrored)
+      writable.insert(one.name);
+  });
   const name_filter principals{link.settings.acl_principals};
   std::set<acl_binding> acls{std::from_range, link.acls};
-  for (const auto& acl : image.security().find_acls({}))
+  for (const auto& acl :
+       image.security().find_acls({.resource = acl_resource::topic, .permission = acl_permission::allow}))
     if (const auto* sources = image.declarations().find(copied_acl_entry(acl));
         sources != nullptr && sources->contains(cluster_owner(link.source.cluster_id))
-        && principals.matches(acl.principal))
+        && principals.matches(acl.principal) && !covers_any_topic(acl, writable))
       acls.insert(acl);
   link.acls.assign_range(acls);
-}
-
-/// Whether a topic from that cluster has been promoted here. The copied ACLs may then serve its clients.
-bool has_promoted_topic(const metadata_image& image, const std::string& source_cluster_id) {
-  auto is_found = false;
-  image.for_each_topic([&](const topic& one) {
-    is_found |= one.mirror && !one.is_mirror() && one.mirror->source_cluster_id == source_cluster_id;
-  });
-  return is_found;
 }
 
 } // namespace
@@ -128,15 +134,11 @@ error link_control::alter(const alter_link& what) {
 }
 
 error link_control::restart_topics(const alter_link& what, cluster_link link) {
-  const auto is_failback = std::ranges::any_of(what.restarts, [this](const mirror_restart& one) {
-    const auto* known = image().find_topic(one.topic);
-    return known != nullptr && !known->is_mirror();
-  });
   for (const auto& one : what.restarts)
     if (auto wrong = restart(link, one); wrong != errc::none)
       return wrong;
   link.is_promoted &= what.restarts.empty();
-  if (is_failback) // this cluster follows its source again, also in what that has revoked
+  if (!link.is_promoted) // a failback has made mirrors of writable topics
     inherit_acls(image(), link);
   if (link != *image().find_link(link.name))
     add({link_record{std::move(link)}});
@@ -151,8 +153,7 @@ error link_control::create(const alter_link& what) {
   if (auto wrong = check_settings(image(), what); wrong != errc::none)
     return wrong;
   cluster_link link{what.name, what.settings, what.source};
-  if (!has_promoted_topic(image(), what.source.cluster_id))
-    inherit_acls(image(), link);
+  inherit_acls(image(), link);
   add({link_record{std::move(link)}});
   return {};
 }

@@ -12,6 +12,7 @@
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 #include "runtime/metadata/restored_origin.hpp"
+#include "runtime/metadata/table_retention.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -218,6 +219,7 @@ created_topic topic_control::create_one(const new_topic& wanted, bool repeated) 
       !allowed)
     return refuse(std::move(allowed).error());
   overrides = with_originals(image(), with_output_retention(image(), wanted.name, std::move(*overrides)));
+  overrides = with_table_retention(image(), wanted.name, std::move(*overrides));
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());

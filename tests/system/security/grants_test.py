@@ -157,18 +157,27 @@ def after_a_failback_a_link_revokes_what_an_earlier_one_has_copied_unless_it_was
 
 
 @cases.case
-def a_link_that_is_created_again_revokes_what_its_predecessor_has_copied():
+def a_link_that_is_created_again_revokes_only_the_copied_rights_that_no_own_topic_needs():
     reading = "--user", "revoked", "--operation", "read", "--topic", "orders"
     with secured() as primary, secured() as standby:
         primary.create_topic("orders")
-        primary.run("acl", "add", *reading)
+        standby.create_topic("own")
+        of_own_topic = "--user", "local", "--operation", "read", "--prefixed", "--topic", "ow"
+        denial = "--deny", "--user", "denied", "--operation", "read", "--topic", "orders"
+        for acl in (reading, of_own_topic, denial):
+            primary.run("acl", "add", *acl)
         link = "link", "create", "dr", "--source", primary.address, "--acls", "User:.*"
         standby.run(*link)
-        expect(lambda: len(standby.command("acl", "list")), 1, "the copied ACLs")
+        expect(lambda: len(standby.command("acl", "list")), 3, "the copied ACLs")
         standby.run("link", "delete", "dr", "--delete-mirrors", "--yes")
-        primary.run("acl", "remove", *reading)
+        for acl in (reading, of_own_topic, denial):
+            primary.run("acl", "remove", *acl)
         standby.run(*link)
-        expect(lambda: standby.command("acl", "list"), [], "the ACLs under the second link")
+        expect(
+            lambda: sorted(row["principal"] for row in standby.command("acl", "list")),
+            ["User:denied", "User:local"],
+            "the ACLs under the second link",
+        )
 
 
 @cases.case

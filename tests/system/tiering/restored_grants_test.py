@@ -70,6 +70,9 @@ def a_deleted_topic_under_a_new_name_gets_no_right_that_was_revoked_since():
         brokers.await_backup()
         brokers.run("acl", "remove", *reading("revoked"))
         brokers.run("acl", "add", "--deny", "--user", "denied", "--operation", "read", "--prefixed", "--topic", "ord")
+        earlier_denial = "--deny", "--user", "denied", "--operation", "read", "--topic", "old"
+        for verb in ("add", "remove"):
+            brokers.run("acl", verb, *earlier_denial)
         brokers.restore("--topic", "orders", "--deleted", "--as", "old")
         acls = sorted(
             (row["principal"], row["permission"]) for row in brokers.command("acl", "list") if row["name"] == "old"

@@ -88,6 +88,13 @@ CAF_TEST(a new table keeps its records unless its topic says otherwise) {
     CAF_CHECK(!image().find_topic(name)->configs.contains("retention.ms"));
 }
 
+CAF_TEST(a table that is created after its actor keeps its records) {
+  finalize();
+  replace(resource_kind::actor, "b", {{"type", "lua"}, {"inputs", "input"}, {"tables", "rows"}});
+  spread("rows", {1});
+  CAF_CHECK_EQUAL(image().find_topic("rows")->configs.at("retention.ms"), "-1");
+}
+
 CAF_TEST(the tables of existing actors keep their records once the upgrade is finalized) {
   spread("rows", {1});
   replace(resource_kind::actor, "b", {{"type", "lua"}, {"inputs", "input"}, {"tables", "rows"}});
