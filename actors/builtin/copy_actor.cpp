@@ -13,16 +13,18 @@ std::unique_ptr<RE2> filter_option(option_reader& read, const std::string& key) 
   return read.pattern(key);
 }
 
-bool is_field_of_row(const field_path& field) {
-  return is_inside_value(field) && !schema_client::header_name_of(field);
+/// `header.NAME` leads into the value if the record has no such header.
+bool is_field_of_row(const field_path& field, const message& tombstone) {
+  const auto header = schema_client::header_name_of(field);
+  return is_inside_value(field) && !(header && tombstone.header(*header));
 }
 
-/// A tombstone does not show which value its row had, so any comparison with a field of that may have held.
-bool may_have_held(const field_condition& condition, record_fields& tombstone) {
+/// A tombstone does not show which value its row had, so each comparison with a field of that counts as `unknown`.
+bool holds_for_tombstone(const field_condition& condition, record_fields& tombstone, bool unknown) {
   if (const auto& one = condition.comparison)
-    return is_field_of_row(one->field) || tombstone.meets({condition});
+    return is_field_of_row(one->field, tombstone.input()) ? unknown : tombstone.meets({condition});
   return std::ranges::any_of(condition.alternatives, [&](const auto& all) {
-    return std::ranges::all_of(all, [&](const auto& part) { return may_have_held(part, tombstone); });
+    return std::ranges::all_of(all, [&](const auto& part) { return holds_for_tombstone(part, tombstone, unknown); });
   });
 }
 
@@ -44,16 +46,13 @@ public:
                       || !kept_.empty() || !dropped_.empty();
     reads_fields_ = !options_->numbers.empty() || !kept_.empty() || !dropped_.empty()
                     || std::ranges::any_of(options_->key, is_inside_value);
-    const auto reads_field = [](const auto& one) { return std::ranges::any_of(one.fields(), is_field_of_row); };
-    chooses_for_tombstones_ =
-        options_->tombstones != copy_options::tombstone_rule::test
-        && (options_->filter || options_->exclude || std::ranges::any_of(options_->where, reads_field));
   }
 
   void operator()(const message& input, context& in) {
     using schema_client::contains_match;
     const auto& steps = *options_;
-    const auto is_untestable = chooses_for_tombstones_ && input.has_key() && !input.has_value();
+    const auto is_untestable =
+        input.has_key() && !input.has_value() && steps.tombstones != copy_options::tombstone_rule::test;
     if ((steps.filter && !is_untestable && !contains_match(input.value(), *steps.filter))
         || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
         || (steps.exclude && !is_untestable && contains_match(input.value(), *steps.exclude)))
@@ -84,10 +83,17 @@ public:
   }
 
 private:
+  /// options.tombstones decides if it is unknown whether the row has passed.
   bool is_kept_tombstone(record_fields& record) const {
     using rule = copy_options::tombstone_rule;
-    if (options_->tombstones == rule::drop
-        || !std::ranges::all_of(options_->where, [&](const auto& one) { return may_have_held(one, record); }))
+    const auto passes = [&](bool unknown) {
+      return (unknown || (!options_->filter && !options_->exclude))
+             && std::ranges::all_of(options_->where,
+                                    [&](const auto& one) { return holds_for_tombstone(one, record, unknown); });
+    };
+    if (passes(false))
+      return true;
+    if (!passes(true) || options_->tombstones == rule::drop)
       return false;
     if (options_->tombstones == rule::fail)
       throw decode_error{"a tombstone without options.tombstones", record.input().key(),
@@ -130,7 +136,6 @@ private:
   std::optional<copy_options> options_;
   std::vector<std::string_view> kept_;
   std::vector<std::string_view> dropped_;
-  bool chooses_for_tombstones_ = false;
   bool rewrites_value_ = false;
   bool reads_fields_ = false; ///< of the value, apart from `where`
   // These only keep their memory from one record to the next.

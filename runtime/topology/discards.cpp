@@ -105,7 +105,7 @@ std::optional<std::string> discards_of(const growth_transition& change) {
       .transform([&](const std::string& place) {
         return std::format(
             "an older record of a key can overwrite a newer one in {}; first stop the producers of {}, and "
-            "run `troupe actor wait`",
+            "run `troupe actor wait`. That does not wait for delayed records and open calls, which must end too",
             place, change.topic);
       });
 }

@@ -266,13 +266,13 @@ void leave_out_revoked(const restore_target& target, restore_plan& plan) {
       names.push_back("user '" + *plan.deleted_users.insert(user).first + "'");
   });
   std::erase_if(plan.acls, [&](const metadata::acl_binding& acl) {
-    // A new copy of a topic needs its denials, even if an earlier copy of that name has had them.
-    const auto is_new_copy = [&](const topic_plan& topic) {
-      return topic.action == topic_action::create && topic.name != topic.source_name && topic.name == acl.name;
+    // A topic that comes back needs its denials, even if they were deleted with an earlier topic of that name.
+    const auto comes_back = [&](const topic_plan& topic) {
+      return topic.action == topic_action::create && topic.name == acl.name;
     };
     const auto is_deleted =
         target.deleted_acls.contains(metadata::deletion_name(acl))
-        && (acl.permission != metadata::acl_permission::deny || std::ranges::none_of(plan.topics, is_new_copy));
+        && (acl.permission != metadata::acl_permission::deny || std::ranges::none_of(plan.topics, comes_back));
     if (is_deleted)
       names.push_back("an ACL of " + acl.principal + " on '" + acl.name + "'");
     return is_deleted;

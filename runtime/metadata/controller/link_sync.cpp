@@ -21,6 +21,16 @@ std::vector<std::string> keys_to_manage(const cluster_link& link, const sync_lin
   return keys;
 }
 
+/// Whether the clients of a promoted topic depend on the ACL: it names that topic, or denies access to it.
+bool guards_promoted_topic(const acl_binding& acl, const std::vector<topic_ptr>& topics) {
+  return acl.resource == acl_resource::topic && std::ranges::any_of(topics, [&](const topic_ptr& one) {
+           const auto is_prefix = acl.pattern == acl_pattern::prefixed;
+           const auto is_wider = is_prefix ? one->name.starts_with(acl.name) : acl.name == "*";
+           return !one->is_mirror()
+                  && ((!is_prefix && acl.name == one->name) || (is_wider && acl.permission == acl_permission::deny));
+         });
+}
+
 } // namespace
 
 link_reply link_control::decide(const sync_link& what) {
@@ -88,15 +98,16 @@ error link_control::sync_configs(const cluster_link& link, const topic& t, const
 }
 
 /// An ACL that existed before the link wanted it is never the link's to delete, nor is one that a file or an actor
-/// owns.
+/// owns, or that guards a promoted topic.
 void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& wanted) {
   const std::set<acl_binding> all{wanted.begin(), wanted.end()};
+  const auto topics = topics_of_link(image(), link.name);
   std::set<acl_binding> own;
   std::vector<record> records;
   for (const auto& acl : link.acls)
     if (all.contains(acl))
       own.insert(acl);
-    else if (!image().declarations().find(declared_entry(acl)))
+    else if (!image().declarations().find(declared_entry(acl)) && !guards_promoted_topic(acl, topics))
       records.emplace_back(acl_record{acl, false});
   for (const auto& acl : all)
     if (!has_acl(image(), acl)) {

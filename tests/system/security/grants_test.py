@@ -181,6 +181,27 @@ def a_link_that_is_created_again_revokes_only_the_copied_rights_that_no_own_topi
 
 
 @cases.case
+def a_link_keeps_the_acls_of_a_topic_that_is_promoted():
+    def names():
+        return sorted(row["name"] for row in target.command("acl", "list"))
+
+    acls = [("--user", "app", "--operation", "read", "--topic", topic) for topic in ("logs", "pay")]
+    acls.append(("--deny", "--user", "eve", "--operation", "read", "--prefixed", "--topic", "pa"))
+    with secured() as source, secured() as target:
+        for topic in ("logs", "pay"):
+            source.create_topic(topic)
+        for acl in acls:
+            source.run("acl", "add", *acl)
+        target.run("link", "create", "old", "--source", source.address, "--acls", "User:.*")
+        expect(names, ["logs", "pa", "pay"], "the copied ACLs")
+        target.run("link", "status", "old", "--wait")
+        target.run("link", "promote", "old", "--topics", "pay")
+        for acl in reversed(acls):
+            source.run("acl", "remove", *acl)
+        expect(names, ["pa", "pay"], "the ACLs once the source has deleted them all")
+
+
+@cases.case
 def a_file_without_the_line_grants_nothing():
     with secured() as broker:
         for more in ("", "grant_acls = false"):

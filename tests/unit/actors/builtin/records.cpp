@@ -262,13 +262,13 @@ CAF_TEST(a tombstone is skipped where a field is needed) {
 CAF_TEST(the user chooses what a copy does with a tombstone whose row may have passed) {
   for (const std::string test :
        {"where = 'country=DE'", "where = ['country=DE', 'key=k']", "filter = 'DE'", "where = 'country!=FR'",
-        "exclude = 'FR'", "where = 'key=other or total>5 and key=k'"}) {
+        "exclude = 'FR'", "where = 'header.region=EU'", "where = 'key=other or total>5 and key=k'"}) {
     check_has(copied(test, std::nullopt), "set that option to keep or drop");
     CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'keep'", std::nullopt), "k tombstone");
     CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'drop'", std::nullopt), "");
   }
-  for (const auto* test : {"where = 'country=DE and key=other'", "where = 'header.op=insert'", "where = 'value!=null'",
-                           "key_filter = 'x'\nfilter = 'DE'"})
+  for (const auto* test :
+       {"where = 'country=DE and key=other'", "where = 'value!=null'", "key_filter = 'x'\nfilter = 'DE'"})
     CAF_CHECK_EQUAL(copied(test, std::nullopt), "");
   CAF_CHECK_EQUAL(copied("where = 'key=k'", std::nullopt), "k tombstone");
 }
