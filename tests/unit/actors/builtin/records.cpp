@@ -263,14 +263,15 @@ CAF_TEST(the user chooses what a copy does with a tombstone whose row may have p
   for (const std::string test :
        {"where = 'country=DE'", "where = ['country=DE', 'key=k']", "filter = 'DE'", "where = 'country!=FR'",
         "exclude = 'FR'", "where = 'header.region=EU'", "where = 'key=other or total>5 and key=k'"}) {
-    check_has(copied(test, std::nullopt), "set that option to keep or drop");
+    check_has(copied(test + "\ntombstones = 'fail'", std::nullopt), "set that option to keep or drop");
     CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'keep'", std::nullopt), "k tombstone");
     CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'drop'", std::nullopt), "");
   }
-  for (const auto* test :
+  for (const std::string test :
        {"where = 'country=DE and key=other'", "where = 'value!=null'", "key_filter = 'x'\nfilter = 'DE'"})
-    CAF_CHECK_EQUAL(copied(test, std::nullopt), "");
-  CAF_CHECK_EQUAL(copied("where = 'key=k'", std::nullopt), "k tombstone");
+    CAF_CHECK_EQUAL(copied(test + "\ntombstones = 'fail'", std::nullopt), "");
+  CAF_CHECK_EQUAL(copied("where = 'key=k'\ntombstones = 'fail'", std::nullopt), "k tombstone");
+  CAF_CHECK_EQUAL(copied("where = 'country=DE'", std::nullopt), ""); // as an earlier release has stored it
 }
 
 CAF_TEST(the day on which the clocks go back has 25 hours) {
