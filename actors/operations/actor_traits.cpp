@@ -1,7 +1,6 @@
 #include "actors/operations/actor_traits.hpp"
 
 #include "actors/builtin/builtin_actors.hpp"
-#include "actors/operations/actor/repeats.hpp"
 #include "actors/worker/any_thread/reported_traits.hpp"
 #include "runtime/metadata/partition_growth.hpp"
 #include "runtime/topology/actor_status.hpp"
@@ -53,9 +52,9 @@ result<std::optional<std::string>> row_loss_by_growth(admin_client& admin, const
     const auto workers = admin_requests::list_workers(admin).value_or(std::vector<worker::node_report>{});
     topology::actor_traits traits;
     for (const auto& [name, actor] : actors)
-      traits[name] = known_traits(actor, workers).value_or(handler_traits{});
-    const auto is_compacted = [&](const std::string& name) { return is_compacted_topic(admin, name).value_or(false); };
-    return topology::discards_of(topology::growth_transition{topic, actors, traits, is_compacted});
+      if (const auto known = known_traits(actor, workers))
+        traits[name] = *known;
+    return topology::discards_of(topology::growth_transition{topic, actors, traits});
   });
 }
 

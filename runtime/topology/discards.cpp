@@ -1,5 +1,6 @@
 #include "runtime/topology/discards.hpp"
 
+#include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/kept_rows.hpp"
 
 #include <algorithm>
@@ -58,6 +59,10 @@ std::vector<std::string> discards_of_options(const actor_transition& change) {
     losses.push_back("it abandons the lines that are not in a file yet; first stop its input, and wait until `troupe "
                      "actor describe "
                      + after.name + "` shows no open or sealed bytes");
+  if (new_traits.reads_files && option_value(before, "path") != option_value(after, "path"))
+    losses.emplace_back(
+        "it leaves the unread lines of files that only the former path matches, and may read lines again "
+        "from files that only the new one matches; options.start_at = \"end\" skips those");
   if (const auto key = new_traits.key_option; !key.empty() && option_value(before, key) != option_value(after, key))
     losses.push_back(
         "its state, timers and dead letters, and the records that it has already read, keep their former keys; " + reset
@@ -101,13 +106,15 @@ std::optional<std::string> discards_of(const growth_transition& change) {
       return std::format("actor {} reads {} as a table, where an old row in a key's former partition can outlive the "
                          "key's deletion; use a new topic instead",
                          name, change.topic);
-  return find_kept_rows(change.topic, change.actors, change.traits, change.is_compacted)
-      .transform([&](const std::string& place) {
-        return std::format(
-            "an older record of a key can overwrite a newer one in {}; first stop the producers of {}, and "
-            "run `troupe actor wait`. That does not wait for delayed records and open calls, which must end too",
-            place, change.topic);
-      });
+  for (const auto& [name, actor] : change.actors) {
+    if (actor.is_queue() || !std::ranges::contains(actor.inputs, change.topic))
+      continue;
+    if (const auto own = find_traits(change.traits, name); !own || writes_rows(*own) || passes_records_on(*own))
+      return std::format("actor {0} can write the records of a key out of order; first stop the producers of {1}, run "
+                         "`troupe actor wait {0}`, and let any delayed records and open calls of the actor end",
+                         name, change.topic);
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> discards_of(const actor_transition& change) {

@@ -5,7 +5,6 @@
 
 #include <troupe/handler_traits.hpp>
 
-#include <functional>
 #include <optional>
 
 namespace troupe::topology {
@@ -46,10 +45,10 @@ struct growth_transition {
   const std::string& topic;
   const std::map<std::string, metadata::actor_definition>& actors;
   const actor_traits& traits;
-  std::function<bool(const std::string& topic)> is_compacted;
 };
 
-/// A message with its remedy, if an actor keeps the last record of each key and could then take an older one for it.
+/// A message with its remedy, if an actor that no rescale keeps in order passes the topic's records on, or keeps them
+/// as rows. An actor of an unknown type may do either.
 std::optional<std::string> discards_of(const growth_transition& change);
 
 struct actor_version {

@@ -201,12 +201,8 @@ private:
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
         what.discard("keys move to other instances of actor " + reader + ", but their state does not"
                      + rescale_advice(reader));
-    const auto is_compacted = [this](const std::string& topic) {
-      return desired_.topics.contains(topic)
-             && value_in(desired_.topics.at(topic).configs, "cleanup.policy").contains("compact");
-    };
-    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits, is_compacted}).or_else([&] {
-          return discards_of(growth_transition{name, desired_.actors, desired_.traits, is_compacted});
+    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits}).or_else([&] {
+          return discards_of(growth_transition{name, desired_.actors, desired_.traits});
         }))
       what.discard(std::move(*loss));
     for (const auto& [reader, actor] : desired_.actors)

@@ -421,23 +421,22 @@ CAF_TEST(an actor is marked if it makes the defaults of an actor outside its fil
   CAF_CHECK(summary().starts_with("+parser["));
 }
 
-CAF_TEST(new partitions are marked before a table or an actor that writes rows) {
+CAF_TEST(new partitions are marked before a table and before an actor that no rescale keeps in order) {
   desired.topics["t"].partitions = 4;
   auto& reader = actual.actors["a"] = {.name = "a", .type = "any", .inputs = {"t"}};
-  actual.traits["a"] = {.writes_files = true, .acts_exactly_once = true};
-  CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]");
-  actual.traits["a"] = {.acts_exactly_once = true};
-  CAF_CHECK(summary().starts_with("~t!") && summary().contains("newer one in actor a"));
-  reader.inputs = {"u"};
-  actual.actors["pass"] = {"pass", "any", {"t"}, {"u"}};
-  actual.traits["pass"] = {.is_stateless = true};
-  CAF_CHECK(summary().starts_with("~t!") && summary().contains("newer one in actor a"));
-  actual.traits["a"] = {.is_entity = true};
-  CAF_CHECK(summary().starts_with("~t!") && summary().contains("newer one in actor a"));
-  actual.traits["a"] = {.ignores_order = true};
-  CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]");
-  desired.topics["u"].configs = {{"cleanup.policy", "compact"}};
-  CAF_CHECK(summary().starts_with("~t!") && summary().contains("newer one in topic u"));
+  const auto is_marked = [&] { return summary().starts_with("~t!") && summary().contains("actor a can write"); };
+  CAF_CHECK(is_marked()); // its type is unknown
+  for (const handler_traits& traits :
+       {handler_traits{.is_stateless = true}, handler_traits{.delays_records = true},
+        handler_traits{.posts_records = true}, handler_traits{.acts_exactly_once = true}}) {
+    actual.traits["a"] = traits;
+    CAF_CHECK(is_marked());
+  }
+  for (const handler_traits& traits :
+       {handler_traits{.is_entity = true}, handler_traits{.writes_files = true, .acts_exactly_once = true}}) {
+    actual.traits["a"] = traits;
+    CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]");
+  }
   reader = {.name = "a", .type = "any", .inputs = {"v"}, .tables = {"t"}};
   CAF_CHECK(summary().starts_with("~t!") && summary().contains("as a table"));
   desired.actors["b"] = {.name = "b", .type = "copy", .inputs = {"v"}, .tables = {"t"}};
