@@ -4,8 +4,16 @@
 #include "runtime/worker/state/state_store.hpp"
 
 #include <mutex>
+#include <utility>
 
 namespace troupe::worker {
+
+namespace {
+
+/// Once a table is loaded, its partitions are at most a few fetches apart.
+constexpr std::size_t live_deletions_max_bytes = 4 << 20;
+
+} // namespace
 
 result<std::optional<std::string>> shared_table::get(std::string_view key) const {
   const std::shared_lock lock{mutex_};
@@ -43,12 +51,14 @@ result<void> shared_table::apply(const client::record_batch& records) {
     };
     if (found != rows_.end() && is_newer(found->second))
       continue;
-    if (deletions_) {
-      if (const auto deleted = deletions_->find(*record.key); deleted != deletions_->end() && is_newer(deleted->second))
-        continue;
-      if (!record.value)
-        note_deletion(*record.key, {{}, record.timestamp, records.partition()});
-    }
+    const auto has_newer_deletion = [&](const row_map& deletions) {
+      const auto deleted = deletions.empty() ? deletions.end() : deletions.find(*record.key);
+      return deleted != deletions.end() && is_newer(deleted->second);
+    };
+    if (has_newer_deletion(deletions_) || has_newer_deletion(older_deletions_))
+      continue;
+    if (!record.value)
+      note_deletion(*record.key, {{}, record.timestamp, records.partition()});
     size_bytes_ -= found == rows_.end() ? 0 : overhead_bytes + found->second.value.size();
     size_bytes_ += record.value ? overhead_bytes + record.value->size() : 0;
     if (record.value && found == rows_.end())
@@ -69,13 +79,22 @@ result<void> shared_table::apply(const client::record_batch& records) {
 }
 
 void shared_table::note_deletion(std::string_view key, row deletion) {
-  if (deletions_bytes_ < max_bytes_ && deletions_->insert_or_assign(std::string{key}, std::move(deletion)).second)
+  if (deletions_bytes_ >= deletions_max_bytes_) {
+    older_deletions_ = std::exchange(deletions_, {});
+    deletions_bytes_ = 0;
+  }
+  if (deletions_.insert_or_assign(std::string{key}, std::move(deletion)).second)
     deletions_bytes_ += key.size() + state_entry_overhead_bytes;
 }
 
 void shared_table::note_loaded() {
   const std::lock_guard lock{mutex_};
-  deletions_.reset();
+  deletions_max_bytes_ = std::min(deletions_max_bytes_, live_deletions_max_bytes);
+  older_deletions_ = {};
+  if (deletions_bytes_ > deletions_max_bytes_) {
+    deletions_ = {};
+    deletions_bytes_ = 0;
+  }
 }
 
 void shared_table::note_end(partition_id partition, offset next) {

@@ -53,9 +53,12 @@ private:
   const bool is_compacted_;
   mutable std::shared_mutex mutex_;
   row_map rows_;
-  /// Until the table is loaded, because another partition may still have an older row. They get max_bytes_ too.
-  std::optional<row_map> deletions_{std::in_place};
+  /// The latest ones, because another partition may still bring an older row. When they reach their limit, they replace
+  /// older_deletions_.
+  row_map deletions_;
+  row_map older_deletions_;
   std::size_t deletions_bytes_ = 0;
+  std::size_t deletions_max_bytes_ = max_bytes_ / 2;
   std::map<partition_id, offset> positions_;
   std::size_t size_bytes_ = 0;
   result<void> is_complete_;

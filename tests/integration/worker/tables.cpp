@@ -70,6 +70,23 @@ CAF_TEST(a deletion wins over an older row in another partition) {
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"o=-1", "o=-1"}));
 }
 
+CAF_TEST(a deletion also wins over an older row that reaches a loaded table later) {
+  joined_shop cluster;
+  cluster.write("in", {{"o", "a"}});
+  cluster.place();
+  CAF_REQUIRE(cluster.commits(1));
+  const auto now_ms = cluster.client().access().clock->wall().value();
+  producer rows{cluster.client()};
+  rows.send("customers", {.key = "a", .timestamp = now_ms, .partition = 0});
+  CAF_REQUIRE(rows.flush());
+  cluster.advance(1s);
+  rows.send("customers", {.key = "a", .value = "1", .timestamp = now_ms - 1, .partition = 4});
+  CAF_REQUIRE(rows.flush());
+  cluster.write("in", {{"o", "a"}});
+  CAF_REQUIRE(cluster.commits(2));
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"o=-1", "o=-1"}));
+}
+
 CAF_TEST(the newer row wins if a key is in two partitions) {
   joined_shop cluster;
   const auto now_ms = cluster.client().access().clock->wall().value();
