@@ -3,6 +3,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/schema_client/decimal_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -170,7 +171,14 @@ std::partial_ordering compare_numbers(const std::string& a, const std::string& b
     auto magnitude = a.size() == b.size() ? a <=> b : a.size() <=> b.size();
     return a.starts_with('-') ? 0 <=> magnitude : magnitude;
   }
-  return strings::to_number<double>(a).value_or(0) <=> strings::to_number<double>(b).value_or(0);
+  const auto value = strings::to_number<double>(a).value_or(0);
+  if (const auto order = value <=> strings::to_number<double>(b).value_or(0); order != 0 || a == b)
+    return order;
+  // Both round to the same double, so their digits decide.
+  const auto exact = [value](const std::string& text) {
+    return is_printed_short_number(text, value) ? magnitude_of(shortest_form(value)) : magnitude_of(text);
+  };
+  return value < 0 ? exact(b) <=> exact(a) : exact(a) <=> exact(b);
 }
 
 bool field_comparison::holds_in(const schema::json::value& document) const {

@@ -1,63 +1,21 @@
 #include "actors/builtin/lua/long_decimals.hpp"
 
-#include "runtime/base/strings.hpp"
-#include "runtime/schema/json/value.hpp"
+#include "runtime/schema_client/decimal_text.hpp"
 
-#include <algorithm>
-#include <array>
-#include <charconv>
 #include <cmath>
 #include <limits>
-#include <string_view>
 #include <utility>
 
 namespace troupe::builtin::lua {
 
 namespace {
 
+using schema_client::is_printed_short_number;
+using schema_client::magnitude_of;
+using schema_client::shortest_form;
+
 /// Bounds the search for a free double, and so the error that it adds to arithmetic.
 constexpr int neighbours_max = 8;
-
-/// A number without its sign, as 0.DIGITS times a power of ten. Larger numbers compare as larger.
-struct magnitude {
-  std::int64_t exponent = 0;
-  std::string digits; ///< without zeros at either end
-
-  auto operator<=>(const magnitude&) const = default;
-  bool is_short() const { return digits.size() <= std::numeric_limits<double>::digits10; }
-};
-
-magnitude magnitude_of(std::string_view number) {
-  const auto mantissa = number.substr(0, number.find_first_of("eE"));
-  const auto first = mantissa.find_first_of("123456789");
-  if (first == std::string_view::npos)
-    return {};
-  const auto point = std::min(mantissa.find('.'), mantissa.size());
-  magnitude found{.exponent = static_cast<std::int64_t>(point) - static_cast<std::int64_t>(first),
-                  .digits = std::string{mantissa.substr(first, mantissa.find_last_of("123456789") - first + 1)}};
-  std::erase(found.digits, '.');
-  if (first > point)
-    ++found.exponent; // the point is not one of the leading zeros
-  if (auto power = number.substr(mantissa.size()); !power.empty()) {
-    power.remove_prefix(power[1] == '+' ? 2 : 1);
-    found.exponent += strings::to_number<std::int32_t>(power).value_or(0);
-  }
-  return found;
-}
-
-std::string shortest_form(double value) {
-  std::string text;
-  schema::json::print_real(text, value);
-  return text;
-}
-
-/// As "%.17g" writes a double that has a short form, such as 19.989999999999998 for 19.99.
-bool is_printed_short_number(std::string_view digits, double value) {
-  constexpr auto precision = std::numeric_limits<double>::max_digits10;
-  std::array<char, 2 * std::size_t{precision}> text{};
-  const auto printed = std::to_chars(text.begin(), text.end(), value, std::chars_format::general, precision);
-  return digits == std::string_view{text.begin(), printed.ptr} && magnitude_of(shortest_form(value)).is_short();
-}
 
 } // namespace
 

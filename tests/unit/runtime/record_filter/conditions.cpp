@@ -30,6 +30,15 @@ CAF_TEST(numbers compare exactly and also when they are strings) {
   CAF_CHECK(holds("value>=2", "2"));
 }
 
+CAF_TEST(decimals compare exactly beyond the precision of a double) {
+  constexpr auto amounts = R"({"a":1.000000000000000002,"b":-1.000000000000000002,"printed":19.989999999999998})";
+  for (const auto* condition : {"a>1.000000000000000001", "a!=1", "a=1.0000000000000000020",
+                                "a=10.00000000000000002e-1", "b<-1.000000000000000001", "printed=19.99"})
+    CAF_CHECK(holds(condition, amounts));
+  for (const auto* condition : {"a=1.000000000000000001", "a<=1", "b>=-1"})
+    CAF_CHECK(!holds(condition, amounts));
+}
+
 CAF_TEST(paths reach nested fields and array elements and keys) {
   check_all(true, {" customer.country == \"DE\" ", ".paid=true", "http.status=404", "items.sku=B", "items.0.sku=A",
                    "items.sku!=C", "key=alice", "value.key=inner", "zip=01234", "day>=2026-01-31"});
