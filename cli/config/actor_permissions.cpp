@@ -45,7 +45,6 @@ topology::actor_usage usage_of(const metadata::actor_definition& actor, const ap
           .has_changelog = placed.has_changelog(),
           .has_repartition_topic = placed.repartitions() || may_forward,
           .is_keyed = placed.is_keyed(),
-          .uses_event_time = traits.keeps_time && !traits.ignores_event_time,
           .has_windows = traits.has_windows && !traits.has_late_output};
 }
 

@@ -14,8 +14,7 @@ struct actor_usage {
   bool is_known = false;
   bool has_changelog = true;
   bool has_repartition_topic = true;
-  bool is_keyed = false; ///< only a rescale adds partitions to its own topics, with the operator's permissions
-  bool uses_event_time = true;
+  bool is_keyed = false;    ///< only a rescale adds partitions to its own topics, with the operator's permissions
   bool has_windows = false; ///< otherwise only its code could tell whether it has late records, from a join
 };
 

@@ -33,8 +33,7 @@ result<pending_work> work_in(const result<wire::read_actor_response>& response) 
   const auto code = static_cast<wire::error_code>(response->error_code);
   if (code == wire::error_code::invalid_request) // it has no stores
     return pending_work{};
-  return fail(code == wire::error_code::topic_authorization_failed ? errc::permission_denied : errc::busy,
-              "cannot ask the source");
+  return fail(errc::busy, "cannot ask the source");
 }
 
 } // namespace

@@ -31,7 +31,7 @@ void list_ends(caf::event_based_actor* self, const cluster_access& cluster, cons
 void list_commits(caf::event_based_actor* self, const cluster_access& cluster, const std::string& group, bool is_retry,
                   const std::function<void(const result<client::offset_map>&)>& done);
 
-/// A stateless source holds no work. Errors: permission_denied, and any other if its instance does not respond.
+/// A stateless source holds no work. Fails if its instance does not respond.
 void ask_source(caf::event_based_actor* self, const cluster_access& cluster, const std::string& actor,
                 const std::function<void(const result<pending_work>&)>& done);
 

@@ -48,7 +48,7 @@ struct placed_settings {
   bool forwards = false;
   /// NAME-replay, which is then among definition.inputs, before the repartition topic. Set before instances start.
   std::string replay_topic{};
-  /// Only for recording the owner of a topic, which the actor's principal may not do. Empty in a job.
+  /// Only for recording the owner of a topic and for surveys of the actors upstream, which need no ACL. Empty in a job.
   std::function<std::shared_ptr<const cluster_access>()> connect_as_node{};
   // The placed actor sets these when it starts.
   std::shared_ptr<store_places> stores{};

@@ -1,6 +1,7 @@
 #include "actors/worker/any_thread/surveys.hpp"
 
 #include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
 namespace troupe::worker {
@@ -72,6 +73,8 @@ private:
     }
     if (upstream_.empty())
       return read_ends();
+    cluster_ = query_.as_node;
+    image_ = actor_.actors->topics()->image;
     for (const auto* one : upstream_) {
       auto& view = views_[one->name];
       view = {.name = one->name, .inputs = all_partitions_of(*image_, one->inputs), .is_paused = one->is_paused};
@@ -82,7 +85,7 @@ private:
     }
     for (auto& [name, view] : views_)
       list_commits(
-          self_, *actor_.cluster, name, query_.is_retry,
+          self_, *cluster_, name, query_.is_retry,
           [run = shared_from_this(), one = &view](const group_commits& commits) { run->add_upstream(*one, commits); });
   }
 
@@ -90,18 +93,14 @@ private:
   void add_upstream(actor_view& view, const group_commits& commits) {
     if (commits)
       view.commits = *commits;
-    else if (commits.error() == errc::permission_denied)
-      hidden_.insert(view.name);
     view.work = committed_work(view, began_);
     if (!view.inputs.empty() || view.is_paused || !view.work)
       return end_upstream_read();
     if (!view.work->empty() && view.work->begin()->second.source_reached.covers(began_))
       return end_upstream_read();
-    ask_source(self_, *actor_.cluster, view.name, [run = shared_from_this(), &view](const result<pending_work>& live) {
+    ask_source(self_, *cluster_, view.name, [run = shared_from_this(), &view](const result<pending_work>& live) {
       if (live)
         view.work = work_by_instance{{{}, {.now = live->now, .source_reached = live->source_reached}}};
-      else if (live.error() == errc::permission_denied)
-        run->hidden_.insert(view.name);
       run->end_upstream_read();
     });
   }
@@ -112,9 +111,9 @@ private:
   }
 
   void read_ends() {
-    list_ends(self_, *actor_.cluster, *image_, {listed_}, [run = shared_from_this()](const partition_offsets& ends) {
+    list_ends(self_, *cluster_, *image_, {listed_}, [run = shared_from_this()](const partition_offsets& ends) {
       run->ends_.ends = ends;
-      list_ends(run->self_, *run->actor_.cluster, *run->image_,
+      list_ends(run->self_, *run->cluster_, *run->image_,
                 {run->query_.finds_transactions ? run->listed_ : client::partition_set{}, true},
                 [run](const partition_offsets& stable_ends) { run->finish(stable_ends); });
     });
@@ -134,10 +133,10 @@ private:
   std::vector<progress_stage> upstream_stages() {
     std::vector<progress_stage> stages(1, {progress_stage::kind::sources});
     const auto downstream = query_.graph->downstream_of(actor_.definition.name);
-    auto is_hidden = [this](const std::string& topic) { return image_->find_topic(topic) == nullptr; };
+    auto is_missing = [this](const std::string& topic) { return image_->find_topic(topic) == nullptr; };
     for (const auto* one : upstream_) {
-      if (hidden_.contains(one->name) || std::ranges::any_of(one->inputs, is_hidden)) {
-        found_.hidden_actor = one->name;
+      if (std::ranges::any_of(one->inputs, is_missing)) {
+        found_.skipped_actor = one->name;
         continue;
       }
       const auto& view = views_.at(one->name);
@@ -158,12 +157,13 @@ private:
 
   caf::event_based_actor* self_;
   const placed_settings& actor_;
+  // Both become the node's once the survey reaches the actors upstream.
+  std::shared_ptr<const cluster_access> cluster_ = actor_.cluster;
   metadata::image_ptr image_;
   survey_query query_;
   std::function<void(const survey_ptr&)> done_;
   actor_graph::actor_list upstream_;
   std::map<std::string, actor_view> views_;
-  std::set<std::string> hidden_;
   std::size_t read_actors_ = 0;
   client::partition_set listed_;
   listed_ends ends_;

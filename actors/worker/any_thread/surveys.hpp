@@ -13,6 +13,8 @@ struct survey_query {
   bool finds_transactions = false;            ///< which takes another request
   bool is_retry = false;                      ///< the previous survey could not read a group's commits
   std::shared_ptr<const actor_graph> graph{}; ///< with has_upstream; set by the survey_batcher
+  /// The node's own connection, if there are actors upstream. No ACL may keep an actor from waiting for them.
+  std::shared_ptr<const cluster_access> as_node{};
 };
 
 using survey_ptr = std::shared_ptr<const input_survey>;

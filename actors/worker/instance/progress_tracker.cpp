@@ -279,10 +279,10 @@ void progress_tracker::add(const input_survey& survey) {
   core_.move_to(owner_.positions);
   for (const auto& text : core_.end_survey(survey, end))
     warn(text);
-  if (!survey.hidden_actor.empty() && survey.hidden_actor != hidden_actor_)
-    warn_of_hidden_actor(survey.hidden_actor);
-  else if (survey.hidden_actor.empty() && survey.upstream && !hidden_actor_.empty())
-    forget_hidden_actor();
+  if (!survey.skipped_actor.empty() && survey.skipped_actor != skipped_actor_)
+    warn_of_skipped_actor(survey.skipped_actor);
+  else if (survey.skipped_actor.empty() && survey.upstream && !skipped_actor_.empty())
+    forget_skipped_actor();
   owner_.wake();
 }
 
@@ -292,10 +292,9 @@ void progress_tracker::warn(const std::string& text) const {
   spdlog::warn("actor {}: instance {}: {}", instance_.actor->definition.name, instance_.number, text);
 }
 
-void progress_tracker::warn_of_hidden_actor(const std::string& name) {
-  hidden_actor_ = name;
-  const auto text = "its windows do not wait for actor '" + name
-                    + "': it needs the ACL Describe on that group and its topics, which must exist";
+void progress_tracker::warn_of_skipped_actor(const std::string& name) {
+  skipped_actor_ = name;
+  const auto text = "it does not wait for actor '" + name + "', because an input of that actor does not exist";
   warn(text);
   instance_.history->status->update([&](instance_status& status) {
     set_last_error(status, text);
@@ -303,8 +302,8 @@ void progress_tracker::warn_of_hidden_actor(const std::string& name) {
   });
 }
 
-void progress_tracker::forget_hidden_actor() {
-  hidden_actor_.clear();
+void progress_tracker::forget_skipped_actor() {
+  skipped_actor_.clear();
   instance_.history->status->update([](instance_status& status) { status.problem.clear(); });
 }
 

@@ -59,8 +59,8 @@ private:
   std::optional<wall_instant> held_since(call_state& state) const;
   void start_survey();
   void warn(const std::string& text) const;
-  void warn_of_hidden_actor(const std::string& name);
-  void forget_hidden_actor();
+  void warn_of_skipped_actor(const std::string& name);
+  void forget_skipped_actor();
   void show_obstacle();
 
   caf::event_based_actor* self_;
@@ -77,7 +77,7 @@ private:
   std::weak_ptr<const actor_graph> graph_;    ///< weak, or each idle instance would keep the graph of its start
   std::weak_ptr<const topic_catalog> topics_; ///< for `reads_in_order_`
   bool reads_in_order_ = false;               ///< by the graph
-  std::string hidden_actor_;                  ///< the last one that it has warned of
+  std::string skipped_actor_;                 ///< the last one that it has warned of
 
   obstacle_display obstacles_{instance_.history->status};
   deadline_timer status_timer_{self_, [this] { show_obstacle(); }};

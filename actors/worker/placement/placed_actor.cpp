@@ -75,7 +75,7 @@ public:
     return {
         [this](const view_update& update) {
           shared_image_->set(update.view->image);
-          surveys_.follow(update.view);
+          surveys_.follow(update.view->image);
           topics_.follow(update.view->image);
         },
         [this](const client::partitions_assigned& notice) { on_assigned(notice); },

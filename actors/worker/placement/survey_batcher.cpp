@@ -20,28 +20,15 @@ void survey_batcher::request(const survey_query& query) {
     start_next();
 }
 
-void survey_batcher::follow(view_ptr view) {
-  view_ = std::move(view);
-  if (!is_busy_)
-    start_next();
-}
-
 void survey_batcher::start_next() {
-  auto topics = topic_scope::none();
-  next_.graph = next_.has_upstream ? actor_.actors->graph() : nullptr;
-  for (const auto* one : next_.graph ? next_.graph->upstream_of(actor_.definition.name) : actor_graph::actor_list{}) {
-    topics.add(topic_scope::of(one->inputs));
-    topics.names->insert(metadata::repartition_topic(one->name));
-  }
-  if (!subscribed_.includes(topics)) {
-    subscribed_.add(topics);
-    self_->send(actor_.cluster->views, view_subscription{caf::actor_cast<view_subscriber>(self_), topics});
-  }
-  // Without the metadata of all those topics, follow() starts the survey once they have arrived.
-  is_busy_ = !waiting_.empty() && view_->covers(topics);
+  is_busy_ = !waiting_.empty();
   if (!is_busy_)
     return;
-  take_survey(self_, actor_, view_->image, std::exchange(next_, {}),
+  next_.graph = next_.has_upstream ? actor_.actors->graph() : nullptr;
+  if (next_.graph && !as_node_ && !next_.graph->upstream_of(actor_.definition.name).empty())
+    as_node_ = actor_.connect_as_node();
+  next_.as_node = as_node_;
+  take_survey(self_, actor_, image_, std::exchange(next_, {}),
               [this, served = std::exchange(waiting_, {})](const survey_ptr& survey) {
                 for (const auto& instance : served)
                   self_->send(instance, survey);

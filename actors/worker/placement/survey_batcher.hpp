@@ -2,7 +2,6 @@
 // actor's state.
 #pragma once
 
-#include "actors/interface/broker_view.hpp"
 #include "actors/worker/any_thread/surveys.hpp"
 
 namespace troupe::worker {
@@ -11,8 +10,7 @@ class survey_batcher {
 public:
   survey_batcher(caf::event_based_actor* self, const placed_settings& actor) : self_(self), actor_(actor) {}
 
-  /// `self` is a view_subscriber, whose subscription this extends to the topics of the actors upstream.
-  void follow(view_ptr view);
+  void follow(metadata::image_ptr image) { image_ = std::move(image); }
 
   /// For the sender of the current message.
   void request(const survey_query& query);
@@ -22,8 +20,8 @@ private:
 
   caf::event_based_actor* self_;
   const placed_settings& actor_;
-  view_ptr view_ = std::make_shared<broker_view>();
-  topic_scope subscribed_ = topic_scope::none();
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+  std::shared_ptr<const cluster_access> as_node_; ///< opened for the first actor upstream
   survey_query next_;
   std::vector<caf::actor> waiting_;
   bool is_busy_ = false;

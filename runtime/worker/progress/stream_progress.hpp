@@ -34,7 +34,7 @@ struct input_survey {
   std::map<client::named_partition, cuts_by_stage> cuts{}; ///< of each input, if shared
   shared_times times{};                                    ///< as committed
   std::optional<std::vector<progress_stage>> upstream{};   ///< empty: the survey did not read it
-  std::string hidden_actor{};                              ///< an upstream actor that the ACLs hide
+  std::string skipped_actor{};                             ///< an upstream actor that lacks an input topic
   bool lacks_commits = false;
   turn_marks turns{}; ///< of the upstream
 };

@@ -11,8 +11,7 @@ using namespace troupe::topology;
 
 namespace {
 
-constexpr actor_usage stateless{
-    .is_known = true, .has_changelog = false, .has_repartition_topic = false, .uses_event_time = false};
+constexpr actor_usage stateless{.is_known = true, .has_changelog = false, .has_repartition_topic = false};
 
 /// A line for each, with a question mark if it is not certain.
 std::string needs_of(const std::string& name, const profiled_actors& actors, const std::set<std::string>& topics = {}) {
@@ -40,7 +39,7 @@ CAF_TEST(a type that is not known may need its own topics) {
   CAF_CHECK(needs.find("Create on the topic a-repartition") == needs.npos); // the file declares it
 }
 
-CAF_TEST(only an actor that waits for others may describe them) {
+CAF_TEST(an actor needs no ACL to wait for others) {
   profiled_actors actors{
       {"source", {{.name = "source", .outputs = {"lines"}}, stateless}},
       {"parser", {{.name = "parser", .inputs = {"lines"}, .outputs = {"prices"}}, stateless}},
@@ -50,9 +49,7 @@ CAF_TEST(only an actor that waits for others may describe them) {
                           "Read on the topic a-replay?\nDelete on the topic a-replay?\n";
   CAF_CHECK_EQUAL(needs_of("a", actors), own);
   actors["a"].definition.wait_for_upstream = true;
-  CAF_CHECK_EQUAL(needs_of("a", actors), own
-                                             + "Describe on the group source\nDescribe on the topic source-changelog\n"
-                                               "Describe on the group parser\nDescribe on the topic lines\n");
+  CAF_CHECK_EQUAL(needs_of("a", actors), own);
 }
 
 CAF_TEST(an actor may use all of its own transactional ids and none of another actor) {
