@@ -1,6 +1,7 @@
 #include "actors/builtin/user_file.hpp"
 
 #include "actors/builtin/gzip_reader.hpp"
+#include "runtime/base/closed_directory.hpp"
 #include "runtime/base/crc32c.hpp"
 
 #include <algorithm>
@@ -127,7 +128,8 @@ std::optional<user_file> file_location::open(const std::string& name, int flags)
   for (const auto& part : fs::path{name}.parent_path())
     parent = user_file{::openat(parent_descriptor(), part.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC), path};
   const auto last = fs::path{name}.filename();
-  auto descriptor = ::openat(parent_descriptor(), last.c_str(), flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666);
+  auto descriptor =
+      ::openat(parent_descriptor(), last.c_str(), flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, closed_file_mode);
   if (descriptor < 0 && errno == ENOENT && (flags & O_CREAT) == 0)
     return std::nullopt;
   if (descriptor < 0 && errno == ELOOP)

@@ -1,5 +1,6 @@
 #include "actors/builtin/file_sink/destination.hpp"
 #include "actors/builtin/user_file.hpp"
+#include "runtime/base/closed_directory.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -82,7 +83,7 @@ private:
         throw std::runtime_error{folder.string() + ", which is one of this node's file_directories, does not exist"};
     const auto above = create_location(folder);
     const auto& parent = above.directory();
-    if (::mkdirat(parent.descriptor(), above.name().c_str(), 0777) != 0 && errno != EEXIST)
+    if (::mkdirat(parent.descriptor(), above.name().c_str(), closed_directory_mode) != 0 && errno != EEXIST)
       parent.check(-1, "create a directory in");
     parent.check(::fsync(parent.descriptor()), "sync");
     return {allowed_, file};
