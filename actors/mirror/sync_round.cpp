@@ -190,6 +190,7 @@ void sync_round::read_acls() {
       return failed(client::broker_error(response.error_code));
     auto [wanted, notes] = plan_acls(link_.settings, response);
     report_.acls = static_cast<std::int32_t>(wanted.size());
+    notes.append_range(local_right_notes(*image_, link_, wanted));
     std::ranges::move(notes, std::back_inserter(report_.notes));
     if (wanted.size() > metadata::link_acls_max)
       report("copy the ACLs", {errc::too_large, "a link copies at most " + std::to_string(metadata::link_acls_max)});

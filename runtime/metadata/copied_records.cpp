@@ -89,7 +89,7 @@ std::vector<record> originals_records(const metadata_image& image, const actor_d
   std::vector<record> records;
   for (const auto role : topic_roles) {
     const auto* copies = image.find_topic(owned_topic(actor.name, role));
-    if (copies == nullptr || !is_owned(*copies) || copies->is_mirror())
+    if (copies == nullptr || !is_owned(*copies))
       continue;
     auto configs = copies->configs;
     if (add_sources(image, sources_of_actor(image, actor), configs))

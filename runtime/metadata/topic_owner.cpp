@@ -46,7 +46,7 @@ bool is_current_owner(std::string_view value) { return !value.empty() && !value.
 
 bool is_owned(const topic& which) {
   const auto owner = which.configs.find(owner_key);
-  return owner != which.configs.end() && is_current_owner(owner->second);
+  return owner != which.configs.end() && is_current_owner(owner->second) && !which.is_mirror();
 }
 
 bool is_owner_of(std::string_view value, std::string_view topic_name) {

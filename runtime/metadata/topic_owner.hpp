@@ -34,6 +34,8 @@ std::string retired_owner_value(std::string_view actor, topic_role role);
 std::optional<topic_role> role_of_owner(std::string_view value);
 /// Whether this value of owner_key, which may be empty, gives the topic to the actor that has the name now.
 bool is_current_owner(std::string_view value);
+/// Whether an actor of this cluster owns it. A mirror has the owner of its source, which is an actor of another
+/// cluster.
 bool is_owned(const topic& which);
 /// Whether a topic of this name can have that value of owner_key.
 bool is_owner_of(std::string_view value, std::string_view topic_name);

@@ -1,8 +1,11 @@
 #include "runtime/mirror/acl_plan.hpp"
 
+#include "runtime/metadata/acl_scope.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/metadata/link_state.hpp"
+#include "runtime/metadata/security_image.hpp"
+#include "runtime/security/acl.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
 #include <set>
@@ -56,6 +59,22 @@ bool needs_acl_sync(const metadata::metadata_image& image, const metadata::clust
                     const std::vector<metadata::acl_binding>& wanted) {
   return !std::ranges::includes(wanted, link.acls)
          || !std::ranges::all_of(wanted, [&](const auto& acl) { return has_acl(image, acl); });
+}
+
+std::vector<std::string> local_right_notes(const metadata::metadata_image& image, const metadata::cluster_link& link,
+                                           const std::vector<metadata::acl_binding>& wanted) {
+  const metadata::name_filter principals{link.settings.acl_principals};
+  const auto topics = metadata::topics_of_link(image, link.name);
+  std::vector<std::string> notes;
+  for (const auto& acl : image.security().find_acls(
+           {.resource = metadata::acl_resource::topic, .permission = metadata::acl_permission::allow})) {
+    const auto is_opened = [&](const auto& one) { return one->is_mirror() && metadata::covers_topic(acl, one->name); };
+    if (notes.size() < acl_notes_max && !std::ranges::binary_search(wanted, acl)
+        && !std::ranges::binary_search(link.acls, acl) && principals.matches(acl.principal)
+        && std::ranges::any_of(topics, is_opened))
+      notes.push_back("this cluster has an ACL on a mirror that the source lacks: " + security::to_text(acl));
+  }
+  return notes;
 }
 
 } // namespace troupe::mirror

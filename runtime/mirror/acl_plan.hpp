@@ -24,4 +24,8 @@ bool copies_acl(const metadata::name_filter& principals, const metadata::acl_bin
 bool needs_acl_sync(const metadata::metadata_image& image, const metadata::cluster_link& link,
                     const std::vector<metadata::acl_binding>& wanted);
 
+/// A note for each right on a mirror of the link that the source lacks, and that stays because it is not the link's.
+std::vector<std::string> local_right_notes(const metadata::metadata_image& image, const metadata::cluster_link& link,
+                                           const std::vector<metadata::acl_binding>& wanted);
+
 } // namespace troupe::mirror

@@ -265,6 +265,7 @@ ROOMS = {
         "runtime/worker:placement/report",
         "runtime/worker:asks/requests",
         "runtime/worker:asks/state_read",
+        "runtime/worker:failures/replay_progress",
         "actors/scheduler",
         "actors/supervision:latest_value",
         "runtime/tier:manifest",

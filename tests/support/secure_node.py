@@ -18,10 +18,10 @@ def sized(data):
     return struct.pack(">i", len(data)) + data
 
 
-def log_in(connection, password=PASSWORD):
+def log_in(connection, password=PASSWORD, user=USER):
     """SASL/PLAIN; the error code."""
     return connection.call(SASL_HANDSHAKE, 1, wire.string("PLAIN")).number("h") or connection.call(
-        SASL_AUTHENTICATE, 1, sized(f"\0{USER}\0{password}".encode())
+        SASL_AUTHENTICATE, 1, sized(f"\0{user}\0{password}".encode())
     ).number("h")
 
 

@@ -16,6 +16,7 @@
 #include "runtime/wire/offset_fetch.hpp"
 #include "runtime/wire/streams_group_describe.hpp"
 #include "runtime/wire/sync_group.hpp"
+#include "runtime/worker/failures/replay_progress.hpp"
 
 #include <set>
 
@@ -65,6 +66,14 @@ inline void offset_delete(guard<wire::offset_delete_request, wire::offset_delete
     screen_topics(call, call.request.topics, &wire::offset_delete_response::topics, op::read);
 }
 
+/// The commit of a replay has its --key and --where. Only the readers of the dead-letter topic get those.
+void hide_selections(auto& topic, const permissions& client) {
+  for (auto& partition : topic.partitions)
+    if (partition.metadata && partition.metadata->contains(" sent=")
+        && !client.has(op::read, on::topic, *resolve_name(client, topic)))
+      partition.metadata = worker::without_selections(*partition.metadata);
+}
+
 /// Of the topics that the client may not describe, those that it named get an error and the others are left out.
 void hide_offsets(auto& topics, const permissions& client, bool were_named) {
   auto is_hidden = [&](const auto& topic) {
@@ -80,6 +89,8 @@ void hide_offsets(auto& topics, const permissions& client, bool were_named) {
           resolve_name(client, topic) ? denial_code(on::topic) : wire::number(wire::error_code::unknown_topic_id);
       for (auto& partition : topic.partitions)
         partition = {partition.partition_index, -1, -1, "", code};
+    } else {
+      hide_selections(topic, client);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/metadata/copied_records.hpp"
+#include "runtime/metadata/grant_scope.hpp"
 #include "runtime/metadata/permission_text.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -36,7 +37,12 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
       && (operation == acl_operation::read || operation == acl_operation::describe))
     return authorize(acl_operation::describe_configs, acl_resource::cluster, {}, request);
   auto allows = [&](std::string_view subject) {
-    return node->authorize(image_->security(), environment_->principal, operation, resource, subject, request);
+    // An actor must see a topic in order to adopt it.
+    const auto may_be_granted = resource == acl_resource::topic && operation != acl_operation::describe
+                                && operation != acl_operation::describe_configs && operation != acl_operation::create;
+    const auto reduced = may_be_granted ? metadata::without_foreign_grants(*image_, subject) : std::nullopt;
+    return node->authorize(reduced ? *reduced : image_->security(), environment_->principal, operation, resource,
+                           subject, request);
   };
   if (resource != acl_resource::topic || (operation != acl_operation::read && operation != acl_operation::write))
     return allows(name);

@@ -15,6 +15,7 @@
 #include "runtime/worker/intake/rescale_cuts.hpp"
 
 #include <array>
+#include <format>
 #include <functional>
 
 namespace troupe::operations {
@@ -87,6 +88,7 @@ private:
         .and_then([&](const auto& commits) { return application_support::check_no_pending_repeats(from_, commits); })
         .and_then([&] { return check_new_name(); })
         .and_then([&] { return find_copied_roles(actor); })
+        .and_then([&] { return check_no_running_reader(); })
         .and_then([&] { return check_may_move_replays(is_dry_run); })
         .and_then([&] { return is_dry_run ? result<void>{} : retire_old_topics(true); });
   }
@@ -134,9 +136,24 @@ private:
     if (*actor != seen)
       return fail(errc::busy, "it has changed meanwhile, so run the command again");
     configs_[std::string{metadata::actor_paused_key}] = is_recorded_ ? to_config_value(closing_pause()) : "true";
-    return admin_requests::await_no_members(admin_, from_).and_then([&] { return copy(seen); }).and_then([&] {
-      return admin_requests::alter_actor(admin_, to_, {configs_.begin(), configs_.end()});
-    });
+    return admin_requests::await_no_members(admin_, from_)
+        .and_then([&] { return protect_new_topics(); })
+        .and_then([&] { return copy(seen); })
+        .and_then([&] {
+          return admin_requests::alter_actor(admin_, to_, {configs_.begin(), configs_.end()});
+        });
+  }
+
+  /// Also those that the actor may create later.
+  result<void> protect_new_topics() {
+    for (const auto role : metadata::topic_roles) {
+      const auto topic = metadata::owned_topic(to_, role);
+      if (!copied_roles_.contains(role) && admin_.describe_topic(topic)) // it is somebody else's
+        continue;
+      if (auto copied = copy_denials(admin_, metadata::owned_topic(from_, role), topic); !copied)
+        return copied;
+    }
+    return {};
   }
 
   result<void> pass_on_pause_of_user() {
@@ -238,13 +255,30 @@ private:
                          : result<bool>{replaced->is != kind::unverified && replaced->is != kind::foreign};
       if (!is_free)
         return fail(std::move(is_free));
-      if ((is_recorded_ || !has_copy_) && !*is_free)
+      // The letters of a former actor of the new name may be the only copies.
+      const auto has_former_letters =
+          role == metadata::topic_role::failed && replaced->is_actors() && !follows_earlier_run_;
+      if ((is_recorded_ || !has_copy_) && (!*is_free || has_former_letters))
         return fail(errc::invalid_argument,
                     "the topic '" + replaced->topic->name + "' already has data: delete it, or choose another name");
       if (auto unshared = replaced->topic ? check_no_other_writer(admin_, to_, role) : result<void>{}; !unshared)
         return unshared;
       copied_roles_.insert(role);
     }
+    return {};
+  }
+
+  /// It would go on with a topic that no longer changes.
+  result<void> check_no_running_reader() {
+    const auto actors = admin_requests::list_actors(admin_);
+    if (!actors)
+      return std::unexpected{actors.error()};
+    for (const auto role : copied_roles_)
+      for (const auto topic = metadata::owned_topic(from_, role); const auto& [name, other] : *actors)
+        if (!other.paused && metadata::names_topic(other, topic))
+          return fail(errc::in_use, std::format("actor '{}' uses topic '{}', which gets no more records: pause that "
+                                                "actor, and give it '{}' after the rename",
+                                                name, topic, metadata::owned_topic(to_, role)));
     return {};
   }
 

@@ -225,10 +225,12 @@ bool skips_any_input(const admin_client::topic_offsets& starts) {
 /// Whether a reset to `starts` is known to handle the record of this dead letter again. One of a timer or a window has
 /// no record. One of a call, or of a record in a topic of the actor's own, does not have the offset of its input.
 bool is_read_again(const client::received_record& letter, admin_client::topic_offsets& starts,
-                   admin_client::topic_offsets& ends) {
+                   admin_client::topic_offsets& ends, const std::set<std::string>& input_ids) {
   std::map<std::string_view, std::string_view> last;
   for (const auto& header : letter.headers())
     last[header.key] = header.value.value_or("");
+  if (last.contains(worker::input_id_header) && !input_ids.contains(std::string{last[worker::input_id_header]}))
+    return false;
   const std::string topic{last["troupe.origin.topic"]};
   const auto at = strings::to_number<std::int64_t>(last["troupe.origin.offset"]);
   if (!at || !starts.contains(topic))
@@ -257,14 +259,18 @@ result<bool> has_unhandled_replays(admin_client& admin, const actor_reset& plan)
 result<bool> has_abandoned_letters(admin_client& admin, const metadata::actor_definition& actor,
                                    admin_client::topic_offsets starts) {
   admin_client::topic_offsets ends;
-  for (const auto& input : actor.inputs)
-    if (auto listed = admin.list_offsets(input, admin_client::latest))
-      ends[input] = std::move(*listed);
-    else
+  std::set<std::string> input_ids;
+  for (const auto& input : actor.inputs) {
+    auto topic = admin.describe_topic(input);
+    auto listed = topic.and_then([&](const auto& found) { return admin.list_offsets(found, admin_client::latest); });
+    if (!listed)
       return fail(std::move(listed));
+    ends[input] = std::move(*listed);
+    input_ids.insert(topic->id.to_string());
+  }
   auto abandons_any = false;
   auto check = [&](partition_id, const client::received_record& letter, bool can_be_sent) {
-    abandons_any |= can_be_sent && !is_read_again(letter, starts, ends);
+    abandons_any |= can_be_sent && !is_read_again(letter, starts, ends, input_ids);
   };
   return count_waiting_letters(admin, actor, {.letters_max = SIZE_MAX, .on_letter = check})
       .transform(
@@ -276,8 +282,10 @@ result<void> note_abandoned_letters(admin_client& admin, const metadata::actor_d
   const auto has_letters =
       plan.dead_letter_topic.empty() ? result<bool>{false} : has_abandoned_letters(admin, actor, *plan.offsets);
   const auto has_replays = skips_any_input(*plan.offsets) ? has_unhandled_replays(admin, plan) : result<bool>{false};
+  constexpr std::array no_access{errc::permission_denied, errc::topic_authorization_failed, errc::not_found,
+                                 errc::unknown_topic_or_partition};
   for (const auto* read : {&has_letters, &has_replays})
-    if (!*read && admin_requests::is_unavailable(read->error()))
+    if (!*read && !std::ranges::contains(no_access, read->error().code))
       return std::unexpected{read->error()};
   if (has_letters.value_or(false) || has_replays.value_or(false))
     plan.risks.push_back(std::format("it gives up dead letters whose records it may not read again; first skip them or "

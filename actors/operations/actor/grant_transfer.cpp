@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/operations/actor/owned_topics.hpp"
+#include "runtime/metadata/acl_scope.hpp"
 #include "runtime/topology/actor_acls.hpp"
 
 #include <troupe/security_admin.hpp>
@@ -100,6 +101,21 @@ result<void> copy_grants(admin_client& admin, const std::string& from, const std
   return admin_requests::alter_declarations(admin, added).and_then([&] {
     return missing.empty() ? result<void>{} : security.create_acls({missing.begin(), missing.end()});
   });
+}
+
+result<void> copy_denials(admin_client& admin, const std::string& from, const std::string& to) {
+  const security_admin security{admin};
+  auto listed = security.list_acls({.resource = metadata::acl_resource::topic,
+                                    .name = from,
+                                    .pattern = metadata::acl_pattern::match,
+                                    .permission = metadata::acl_permission::deny});
+  if (!listed)
+    return listed.error() == errc::security_disabled ? result<void>{} : fail(std::move(listed));
+  std::vector<metadata::acl_binding> missing;
+  for (const auto& denial : *listed)
+    if (!metadata::covers_topic(denial, to))
+      missing.push_back(metadata::for_topic(denial, to));
+  return missing.empty() ? result<void>{} : security.create_acls(missing);
 }
 
 } // namespace troupe::operations

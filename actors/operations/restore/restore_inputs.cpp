@@ -128,8 +128,7 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
   for (auto& [name, actor] : *actors) // they are compared with those of the backup
     if (auto unmasked = admin_requests::unmask_options(admin, actor); !unmasked)
       return fail(std::move(unmasked));
-  auto acls = security_admin{admin}.list_acls(
-      {.resource = metadata::acl_resource::topic, .permission = metadata::acl_permission::deny});
+  auto acls = security_admin{admin}.list_acls({.resource = metadata::acl_resource::topic});
   if (!acls && acls.error() != errc::security_disabled)
     return fail(std::move(acls));
   auto tiers = admin_requests::describe_tiers(admin, std::vector<std::string>{});
@@ -156,7 +155,7 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
                         .records_restores = tiers->records_restores,
                         .held_entries = std::move(held_entries),
                         .compacts_by_default = *compacts,
-                        .topic_denials = acls.value_or(std::vector<metadata::acl_binding>{})};
+                        .topic_acls = acls.value_or(std::vector<metadata::acl_binding>{})};
 }
 
 result<std::string> restored_from(admin_client& admin, const std::string& topic) {

@@ -4,6 +4,7 @@
 #include "actors/operations/restore/restore_losses.hpp"
 #include "actors/operations/restore/schema_planning.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
+#include "runtime/metadata/acl_scope.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/restore_holds.hpp"
@@ -11,6 +12,8 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
+
+#include <ranges>
 
 namespace troupe::operations {
 
@@ -207,11 +210,6 @@ void plan_held_topics(const restore_target& target, restore_plan& plan) {
                             + std::string{metadata::finalize_upgrade_hint});
 }
 
-bool covers_topic(const metadata::acl_binding& acl, const std::string& topic) {
-  return acl.pattern == metadata::acl_pattern::prefixed ? topic.starts_with(acl.name)
-                                                        : acl.name == topic || acl.name == "*";
-}
-
 /// Its own ACLs, and the denials that cover it by a prefix or `*`, because its own may allow what those forbid. `own`
 /// is the target if the topic is from there. Under a new name, the topic is then no more open than the old name is now.
 void plan_acls_of_topic(const topic_plan& topic, const restore_target* own, restore_plan& plan) {
@@ -223,18 +221,43 @@ void plan_acls_of_topic(const topic_plan& topic, const restore_target* own, rest
       return acl.permission == metadata::acl_permission::allow
              && own->deleted_acls.contains(metadata::deletion_name(acl));
     });
-    std::ranges::copy_if(own->topic_denials, std::back_inserter(acls),
-                         [&](const auto& acl) { return covers_topic(acl, topic.source_name); });
+    std::ranges::copy_if(own->topic_acls, std::back_inserter(acls), [&](const auto& acl) {
+      return acl.permission == metadata::acl_permission::deny && metadata::covers_topic(acl, topic.source_name);
+    });
   }
   for (auto& acl : acls) {
     const auto is_its_own = acl.pattern == metadata::acl_pattern::literal && acl.name == topic.source_name;
     if (!is_its_own && (acl.permission != metadata::acl_permission::deny || keeps_denials))
       continue;
-    acl.name = topic.name;
-    acl.pattern = metadata::acl_pattern::literal;
+    acl = metadata::for_topic(acl, topic.name);
     if (!std::ranges::contains(plan.acls, acl))
       plan.acls.push_back(std::move(acl));
   }
+}
+
+bool allows_reading(const metadata::acl_binding& acl) {
+  return acl.permission == metadata::acl_permission::allow
+         && (acl.operation == metadata::acl_operation::read || acl.operation == metadata::acl_operation::all);
+}
+
+/// Those to whom the target's ACLs open a topic that no ACL of the backup opens to them.
+void note_new_readers(const restore_target& target, restore_plan& plan) {
+  std::map<std::string, std::vector<metadata::acl_binding>> saved; // by principal
+  for (const auto& acl : plan.snapshot.image->security().find_acls({.resource = metadata::acl_resource::topic}))
+    if (allows_reading(acl))
+      saved[acl.principal].push_back(acl);
+  std::set<std::string> readers;
+  for (const auto& acl : target.topic_acls | std::views::filter(allows_reading))
+    for (const auto& topic : plan.topics) {
+      if (topic.action != topic_action::create || !metadata::covers_topic(acl, topic.name))
+        continue;
+      const auto covered_it = [&](const auto& earlier) { return metadata::covers_topic(earlier, topic.source_name); };
+      if (std::ranges::none_of(saved[acl.principal], covered_it) && std::ranges::none_of(saved["User:*"], covered_it))
+        readers.insert(acl.principal + " (" + topic.name + ')');
+    }
+  if (!readers.empty())
+    plan.notes.push_back("this cluster's ACLs open the records to principals who had no ACL to read them: "
+                         + some_names(plan.choices, {readers.begin(), readers.end()}));
 }
 
 void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
@@ -305,8 +328,10 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   plan_restored_actors(source, target, has_all_offsets, plan);
   if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
     note_restore_losses(source.stored, plan);
-  if (target)
+  if (target) {
     leave_out_revoked(*target, plan);
+    note_new_readers(*target, plan);
+  }
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
     plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since, "
                             "except for users and ACLs");

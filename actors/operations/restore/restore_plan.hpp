@@ -72,7 +72,7 @@ struct restore_target {
   /// Of unfinished restores, each with the command that finishes it; see metadata/restore_holds.hpp.
   std::map<std::string, std::string> held_entries{};
   bool compacts_by_default = false;
-  std::vector<metadata::acl_binding> topic_denials{};
+  std::vector<metadata::acl_binding> topic_acls{};
 };
 
 enum class topic_action : std::uint8_t {

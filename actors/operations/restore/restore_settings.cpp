@@ -61,8 +61,33 @@ result<void> restore_quotas(const security_admin& security, const metadata::secu
                                              [&](const auto& some) { return security.alter_quotas(some); });
 }
 
+/// The entries of the ACLs, users and quotas that the cluster has, of the kinds that the restore brings back.
+result<std::vector<std::string>> existing_entries(admin_client& admin, const restore_plan& plan) {
+  const security_admin security{admin};
+  const auto& saved = plan.snapshot.image->security();
+  const auto is_whole = plan.choices.is_whole_cluster();
+  std::vector<std::string> entries;
+  auto listed = result<void>{};
+  if (!plan.acls.empty())
+    listed = security.list_acls().transform([&](const auto& acls) {
+      for (const auto& acl : acls)
+        entries.push_back(metadata::declared_entry(acl));
+    });
+  if (listed && is_whole && saved.users().size() > 0)
+    listed = security.list_users().transform([&](const auto& users) {
+      for (const auto& [name, user] : users)
+        entries.push_back(metadata::declared_entry("user", name));
+    });
+  if (listed && is_whole && saved.quotas().size() > 0)
+    listed = security.list_quotas().transform([&](const auto& quotas) {
+      for (const auto& [entity, values] : quotas)
+        entries.push_back(metadata::declared_entry("quota", metadata::deletion_name(entity)));
+    });
+  return listed.transform([&] { return entries; });
+}
+
 /// Single topics of another cluster arrive without owners, because a file or an actor here only shares their name. An
-/// ACL that was made here by hand stays without one too.
+/// ACL, a user or a quota that was made here by hand stays without one too.
 result<void> leave_out_foreign_owners(admin_client& admin, const restore_plan& plan,
                                       const metadata::owners_by_entry& present, metadata::owners_by_entry& saved) {
   if (!plan.choices.is_whole_cluster()) {
@@ -72,11 +97,11 @@ result<void> leave_out_foreign_owners(admin_client& admin, const restore_plan& p
     if (cluster->id != plan.snapshot.image->cluster_id())
       saved.clear();
   }
-  if (saved.empty() || plan.acls.empty())
+  if (saved.empty())
     return {};
-  return security_admin{admin}.list_acls().transform([&](const auto& existing) {
-    for (const auto& acl : existing)
-      if (const auto entry = metadata::declared_entry(acl); !present.contains(entry))
+  return existing_entries(admin, plan).transform([&](const std::vector<std::string>& existing) {
+    for (const auto& entry : existing)
+      if (!present.contains(entry))
         saved.erase(entry);
   });
 }

@@ -104,8 +104,9 @@ topic_plan plan_one_topic(const restore_source& source, const stored_topic& stor
 void judge_topic(const restore_source& source, const stored_topic& stored, const std::optional<restore_target>& target,
                  topic_plan& topic, restore_plan& plan) {
   // The schema registry reads its topic all the time, so that one is compared instead.
-  topic.replaces_unused =
-      target && target->unused_topics.contains(topic.name) && !metadata::traits_of(topic.name).gives_out_ids;
+  // A topic that has the new name was not created for these records.
+  topic.replaces_unused = target && target->unused_topics.contains(topic.name) && topic.name == topic.source_name
+                          && !metadata::traits_of(topic.name).gives_out_ids;
   if (target && target->topics.contains(topic.name) && !topic.replaces_unused) {
     auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
     topic.action = is_ours ? topic_action::resume : topic_action::conflict;

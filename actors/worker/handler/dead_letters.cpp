@@ -78,7 +78,7 @@ void require_failed_topic(const call_settings& settings, std::string_view subjec
   const auto topic = metadata::letter_topic(settings.definition);
   const auto catalog = settings.actors ? settings.actors->topics() : nullptr;
   const auto* stored = catalog ? catalog->image->find_topic(topic) : nullptr;
-  if (stored != nullptr && metadata::is_owned(*stored) && !stored->is_mirror())
+  if (stored != nullptr && metadata::is_owned(*stored))
     return;
   const auto obstacle = settings.failed_topic->obstacle(catalog != nullptr);
   if (!obstacle)
@@ -106,15 +106,19 @@ dead_letter letter_of(const call_state& state, const message& input) {
   auto copy = whole_copy(original);
   if (original.topic() != input.topic())
     copy.headers.push_back({repartitioned_from_header, original.topic()});
-  return {fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
-          std::move(copy),
-          {{"troupe.origin.topic", std::string{input.topic()}},
-           {"troupe.origin.partition", std::to_string(input.partition())},
-           {"troupe.origin.offset", std::to_string(input.offset())},
-           {"troupe.origin.timestamp", std::to_string(input.timestamp())}},
-          !input.header(ask_header) && !must_repartition(state.settings, input)
-              && !is_foreign(state.settings, input.key()),
-          &input};
+  dead_letter letter{fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
+                     std::move(copy),
+                     {{"troupe.origin.topic", std::string{input.topic()}},
+                      {"troupe.origin.partition", std::to_string(input.partition())},
+                      {"troupe.origin.offset", std::to_string(input.offset())},
+                      {"troupe.origin.timestamp", std::to_string(input.timestamp())}},
+                     !input.header(ask_header) && !must_repartition(state.settings, input)
+                         && !is_foreign(state.settings, input.key()),
+                     &input};
+  const auto catalog = state.settings.actors ? state.settings.actors->topics() : nullptr;
+  if (const auto* source = catalog ? catalog->image->find_topic(original.topic()) : nullptr)
+    letter.origin.emplace_back(input_id_header, source->id.to_string());
+  return letter;
 }
 
 /// A node of 0.9.0 would take the replay of such a letter for a result.

@@ -51,7 +51,7 @@ std::optional<bool> replay_input::is_readable(const metadata::metadata_image& im
     check_later(replay_owner_interval);
     return false;
   }
-  if (!metadata::is_owned(*recorded) || recorded->is_mirror()) { // that is of an actor in the link's source
+  if (!metadata::is_owned(*recorded)) {
     check_later(replay_access_interval);
     return false;
   }

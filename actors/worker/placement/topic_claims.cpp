@@ -63,7 +63,7 @@ bool topic_claims::may_use(metadata::topic_role role) {
     return true;
   const auto of_node = node_image();
   const auto* stored = of_node ? of_node->find_topic(topic->id) : nullptr;
-  if (stored != nullptr && metadata::is_owned(*stored) && !stored->is_mirror()) {
+  if (stored != nullptr && metadata::is_owned(*stored)) {
     usable_[role] = topic->id;
     return true;
   }
@@ -169,7 +169,7 @@ void topic_claims::record_used_topics() {
     return;
   for (const auto& [role, id] : usable_) {
     const auto* stored = of_node->find_topic(id);
-    if (stored == nullptr || metadata::is_owned(*stored))
+    if (stored == nullptr || metadata::is_owned(*stored) || stored->is_mirror())
       continue;
     is_recording_ = true;
     if (can_record_owners(*of_node) && actor_.connect_as_node && has_running_instance())

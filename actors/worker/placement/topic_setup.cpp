@@ -69,7 +69,7 @@ bool topic_setup::may_forward() const {
   const auto catalog = actor_.actors && actor_.has_stores_by_partition() ? actor_.actors->topics() : nullptr;
   const auto* topic =
       catalog ? catalog->image->find_topic(metadata::repartition_topic(actor_.definition.name)) : nullptr;
-  return topic != nullptr && metadata::is_owned(*topic) && !topic->is_mirror();
+  return topic != nullptr && metadata::is_owned(*topic);
 }
 
 void topic_setup::adopt_repartition_topic() {

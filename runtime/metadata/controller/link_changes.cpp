@@ -1,5 +1,6 @@
 // What operators do with cluster links.
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/acl_scope.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/declarations.hpp"
@@ -75,10 +76,8 @@ std::vector<record> copied_acl_records(const metadata_image& image, const cluste
 }
 
 bool covers_any_topic(const acl_binding& acl, const std::set<std::string>& topics) {
-  if (acl.pattern != acl_pattern::prefixed)
-    return acl.name == "*" ? !topics.empty() : topics.contains(acl.name);
-  const auto first = topics.lower_bound(acl.name);
-  return first != topics.end() && first->starts_with(acl.name);
+  const auto first = acl.name == "*" ? topics.begin() : topics.lower_bound(acl.name);
+  return first != topics.end() && covers_topic(acl, *first);
 }
 
 /// Takes over the rights on topics that an earlier link has copied from the same cluster, so that no mirror is more

@@ -1,10 +1,13 @@
 // What the brokers of a cluster link report: the source's topics, configs and ACLs, and the progress of partitions.
+#include "runtime/metadata/acl_scope.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/metadata/controller/config_control.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
@@ -23,12 +26,28 @@ std::vector<std::string> keys_to_manage(const cluster_link& link, const sync_lin
 
 /// Whether the clients of a promoted topic depend on the ACL: it names that topic, or denies access to it.
 bool guards_promoted_topic(const acl_binding& acl, const std::vector<topic_ptr>& topics) {
-  return acl.resource == acl_resource::topic && std::ranges::any_of(topics, [&](const topic_ptr& one) {
-           const auto is_prefix = acl.pattern == acl_pattern::prefixed;
-           const auto is_wider = is_prefix ? one->name.starts_with(acl.name) : acl.name == "*";
-           return !one->is_mirror()
-                  && ((!is_prefix && acl.name == one->name) || (is_wider && acl.permission == acl_permission::deny));
-         });
+  return std::ranges::any_of(topics, [&](const topic_ptr& one) {
+    return !one->is_mirror() && covers_topic(acl, one->name)
+           && (acl.permission == acl_permission::deny || acl == for_topic(acl, one->name));
+  });
+}
+
+/// For a mirror that is being promoted, and has the owner of its source. An actor of that name in this cluster is the
+/// same actor only if one of its inputs or outputs has come from that cluster too. Otherwise the owner is retired.
+std::vector<record> namesake_records(const metadata_image& image, const topic& promoted) {
+  const auto owner = value_or_empty(promoted.configs, owner_key);
+  const std::string name{owner.substr(0, owner.find('/'))};
+  const auto* configs = is_current_owner(owner) ? image.actors().find(name) : nullptr;
+  if (configs == nullptr)
+    return {};
+  const auto has_same_source = [&](std::string_view topic_name) {
+    const auto* used = image.find_topic(topic_name);
+    return used != nullptr && used->mirror->source_cluster_id == promoted.mirror->source_cluster_id;
+  };
+  for (const auto* key : {"inputs", "outputs"})
+    if (std::ranges::any_of(split_list(value_or_empty(*configs, key)), has_same_source))
+      return {};
+  return {topic_config_record{promoted.id, std::string{owner_key}, retired_owner_value(name, *role_of_owner(owner))}};
 }
 
 } // namespace
@@ -50,6 +69,7 @@ link_reply link_control::decide(const sync_link& what) {
         && std::ranges::all_of(t->partitions, [](const partition& p) { return p.mirror->is_closed; })) {
       begin_epochs(*t);
       set_state(*t, mirror_state::promoted);
+      add(namesake_records(image(), *t));
     }
   if (!what.acls || !link.is_active())
     return answer;

@@ -33,4 +33,12 @@ std::string to_words(const replay_progress& progress) {
   return words;
 }
 
+std::string without_selections(std::string_view metadata) {
+  auto words = strings::split(metadata, ' ');
+  for (auto& word : words)
+    if (word.starts_with("sent="))
+      word = word.substr(0, word.find(','));
+  return strings::join(words, " ");
+}
+
 } // namespace troupe::worker

@@ -31,5 +31,7 @@ struct replay_progress {
 /// Ignores whatever is not a valid word.
 replay_progress parse_replay_progress(std::string_view metadata);
 std::string to_words(const replay_progress& progress);
+/// Any commit's metadata without the terms of selections, which may quote a record.
+std::string without_selections(std::string_view metadata);
 
 } // namespace troupe::worker

@@ -25,6 +25,8 @@ constexpr std::string_view replayed_row_header = "troupe.replay.row";
 constexpr std::string_view replayed_job_header = "troupe.replay.job";
 /// Names the input of a record in a repartition or replay topic. Its dead letter keeps it, because it returns there.
 constexpr std::string_view repartitioned_from_header = "troupe.input";
+/// In the letter of a record: the id that its input had. A job's letters and those of older releases have none.
+constexpr std::string_view input_id_header = "troupe.origin.input.id";
 
 inline std::string replay_header_value(std::string_view actor, std::string_view topic, std::int64_t wall_ms) {
   return std::string{actor}.append(" ").append(topic).append(" ").append(std::to_string(wall_ms));

@@ -11,6 +11,8 @@ import admin_http
 import commands
 import node
 import process
+import secure_node
+import wire
 from console_api import SMALL_INTERNAL_TOPICS
 from mock_service import Service
 from report import Cases, check, check_contains, check_equal, expect, main
@@ -247,6 +249,41 @@ def a_user_who_may_not_check_a_risk_is_asked():
         check_contains(site.run("reader", "actor", "replay", "merger", code=1).err, "if topic 'out' is compacted")
         site.file.write_text(site.file.read_text().replace('["open", "cards"]', '["open"]'))
         check_contains(site.run("monitor", "plan", site.file).text, "[DISCARDS DATA]", "cannot be checked")
+
+
+@cases.case
+def only_readers_of_the_letters_get_the_selection_of_a_replay():
+    def commits(user):
+        """The response to OffsetFetch, version 2, for all topics."""
+        with wire.Connection(site.node.port) as connection:
+            check_equal(secure_node.log_in(connection, PASSWORD, user), 0, "the login")
+            return connection.call(9, 2, wire.string("merger") + b"\xff" * 4).data
+
+    with Service(echo) as service, Site(service) as site:
+        site.file.write_text(MERGER + 'dead_letter_topic = "failed"\nmax_attempts = 1')
+        site.run("admin", "apply", site.file, "--yes")
+        site.run("admin", "produce", "cards", "--key", "other", lines=["{}"])
+        site.send_record()
+        site.run("admin", "actor", "wait", "merger")
+        site.run("admin", "actor", "replay", "merger", "--key", RECORD)
+        site.allow("reader", "--topic", "failed", "--operation", "read")
+        selection = base64.b64encode(RECORD.encode()).rstrip(b"=")
+        check(selection in commits("reader"), "a reader gets the selection")
+        check(b"sent=" in commits("monitor") and selection not in commits("monitor"), "a monitor does not")
+
+
+@cases.case
+def a_grant_gives_no_access_to_a_topic_that_somebody_else_creates_later():
+    with Service(echo) as service, Site(service) as site:
+        site.file.write_text(MERGER + 'principal = "User:monitor"\ngrant_acls = true')
+        site.run("admin", "apply", site.file, "--yes")
+        site.run("admin", "topic", "create", "merger-replay")
+        site.run("admin", "produce", "merger-replay", lines=[RECORD])
+        reading = "consume", "merger-replay", "--from", "beginning", "--until-end"
+        for command in (reading, ("topic", "delete", "merger-replay", "--yes")):
+            check_contains(site.run("monitor", *command, code=1).text, "TOPIC_AUTHORIZATION_FAILED")
+        site.allow("monitor", "--topic", "merger-", "--prefixed", "--operation", "read")
+        check_contains(site.run("monitor", *reading).out, RECORD)
 
 
 @cases.case

@@ -202,6 +202,36 @@ def a_link_keeps_the_acls_of_a_topic_that_is_promoted():
 
 
 @cases.case
+def a_link_names_the_rights_on_its_mirrors_that_the_source_lacks():
+    with secured() as source, secured() as target:
+        source.create_topic("orders")
+        for broker, user in ((source, "both"), (target, "both"), (target, "fired")):
+            broker.run("acl", "add", "--user", user, "--operation", "read", "--topic", "orders")
+        target.run("link", "create", "back", "--source", source.address, "--acls", "User:.*")
+        expect(
+            lambda: re.findall(r"source lacks: allow (\S+)", target.run("link", "status", "back").out),
+            ["User:fired"],
+            "the rights that the status names",
+        )
+
+
+@cases.case
+def a_rename_carries_the_denials_of_the_actors_topics():
+    counter = '[[actor]]\nname = "old"\ntype = "aggregate"\ninputs = ["orders"]\noutputs = ["copies"]\n'
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
+        broker.run("apply", write(broker, counter))
+        broker.produce("orders", ["k:{}"], "--key-separator", ":")
+        broker.run("actor", "wait", "old")
+        denial = "acl", "add", "--deny", "--operation", "read", "--user"
+        broker.run(*denial, "named", "--topic", "old-changelog")
+        broker.run(*denial, "prefixed", "--prefixed", "--topic", "old-c")
+        broker.run(*denial, "everywhere", "--topic", "*")
+        broker.run("actor", "rename", "old", "new")
+        acls = [(row["name"], row["principal"]) for row in broker.command("acl", "list") if "new" in row["name"]]
+        check_equal(sorted(acls), [("new-changelog", "User:named"), ("new-changelog", "User:prefixed")], "the denials")
+
+
+@cases.case
 def a_file_without_the_line_grants_nothing():
     with secured() as broker:
         for more in ("", "grant_acls = false"):

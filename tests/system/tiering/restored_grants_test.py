@@ -94,5 +94,39 @@ def the_rights_on_a_copy_under_a_new_name_end_with_their_actor_and_file():
         check_equal(principals(brokers), [], "the ACLs after --prune")
 
 
+@cases.case
+def a_restore_under_a_new_name_replaces_no_topic_and_names_new_readers():
+    with StoreCluster(new_store(), **SECURED) as brokers:
+        brokers.produce_numbers(brokers.add_topic("orders"), [7])
+        brokers.add_topic("inbox")
+        for user, prefix in (("eve", "in"), ("auditor", "in"), ("auditor", "ord")):
+            brokers.run("acl", "add", "--user", user, "--operation", "read", "--prefixed", "--topic", prefix)
+        brokers.await_backup("orders")
+        copy = f"--cluster={brokers.cluster_id()}", "--topic", "orders", "--as"
+        check_contains(str(brokers.restore(*copy, "inbox", code=1)), "topic 'inbox' already exists")
+        check_contains(str(brokers.restore(*copy, "invoices")), "had no ACL to read them: User:eve (invoices)")
+
+
+@cases.case
+def a_restore_gives_no_owner_to_a_user_or_quota_made_by_hand():
+    store = new_store()
+    with StoreCluster(store, **SECURED) as source:
+        file, password = source.folder / "shop.toml", source.folder / "password"
+        password.write_text("a long password")
+        file.write_text(
+            f'{KEPT}user = [{{name = "ada", password_file = "{password}"}}]\n'
+            'quota = [{user = "ada", producer_byte_rate = 1000}]\n'
+        )
+        source.members[0].run("apply", file)
+        source.await_backup("orders", "copies")
+    with StoreCluster(store, **SECURED) as target:
+        target.run("user", "create", "ada", "--password-file", password)
+        target.run("quota", "set", "--user", "ada", "producer_byte_rate=2000")
+        target.restore()
+        file.write_text(KEPT)
+        target.members[0].run("apply", file, "--prune", "--yes")
+        check_equal([len(target.command(kind, "list")) for kind in ("user", "quota")], [1, 1], "the user and the quota")
+
+
 if __name__ == "__main__":
     main(cases)

@@ -520,6 +520,8 @@ def a_reset_abandons_no_letter_of_an_input_that_was_created_again(broker):
     broker.run("topic", "delete", "renewed-in", "--yes")
     deploy(broker, "renewed", STATELESS, "", is_broken=False)
     check_contains(broker.refused("actor", "reset", "renewed", "--yes"), "troupe actor replay renewed", "--force")
+    broker.produce("renewed-in", ["{}"] * 2 * len(KEYS), "--partition", 1)  # these get the offsets of the letters
+    check_contains(broker.refused("actor", "reset", "renewed", "--yes"), "troupe actor replay renewed", "--force")
 
 
 @cases.case
@@ -544,6 +546,13 @@ def an_actor_gets_no_replays_of_its_namesake_in_the_source_of_a_link(source):
         broker.produce("mirrored-in", ["{}"])
         broker.run("actor", "wait", "mirrored", deadline_s=90)
         check_equal(committed(broker, "mirrored-out"), ["mirrored-in"], "the outputs")
+        broker.run("link", "promote", "other")
+        broker.run("actor", "restart", "mirrored")
+        broker.produce("mirrored-in", ["{}"])
+        broker.run("actor", "wait", "mirrored", deadline_s=90)
+        check_equal(committed(broker, "mirrored-out"), ["mirrored-in"] * 2, "the outputs after the promotion")
+        broker.run("actor", "delete", "mirrored", "--delete-state", "--yes")
+        check_equal(len(committed(broker, "mirrored-replay")), len(KEYS), "the replays of the other cluster's actor")
 
 
 if __name__ == "__main__":
