@@ -159,8 +159,7 @@ void schema_planner::add_step(subject_change change, std::optional<schema::compa
                               + (version == planned_version ? ", its new version" : '@' + std::to_string(version)));
   }
   if (change.level)
-    shown.details.push_back(std::string{compatibility_detail}
-                            + std::string{old_level ? schema::name(*old_level) : "default"} + " -> "
+    shown.details.push_back("compatibility: " + std::string{old_level ? schema::name(*old_level) : "default"} + " -> "
                             + std::string{schema::name(*change.level)});
   auto run = [registry = registry_, change = std::move(change), done = registered_](bool is_dry_run) -> result<void> {
     if (!is_dry_run)

@@ -2,7 +2,6 @@
 
 #include "actors/admin_client/declaration_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
-#include "cli/schema/schema_plan.hpp"
 #include "cli/topology/checkout.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_owner.hpp"
@@ -219,25 +218,28 @@ result<void> claim_abandoned_topics(admin_client& admin, const config::topology&
 
 void mark_changes_of_other_files(const planning& plan, std::vector<step>& steps) {
   for (auto& [what, run, check] : steps) {
-    // A new version of a schema replaces nothing. A config that is new to a group replaces its default.
-    const auto is_group = what.kind == "group";
-    const auto sets_level = [](const std::string& detail) { return detail.starts_with(compatibility_detail); };
-    const auto only_adds = what.kind == "schema" && std::ranges::none_of(what.details, sets_level);
-    if ((what.action != topology::change_action::update && !is_group) || only_adds)
-      continue;
     using metadata::declared_entry;
-    std::vector entries{declared_entry(what.kind, what.deletion_name.empty() ? what.name : what.deletion_name)};
-    if (what.kind == "actor" && plan.desired.former_names.contains(what.name))
+    const auto is_update = what.action == topology::change_action::update;
+    std::vector<std::string> entries;
+    if (is_update || what.kind == "group") // a config that is new to a group replaces its default
+      entries.push_back(declared_entry(what.kind, what.deletion_name.empty() ? what.name : what.deletion_name));
+    if (is_update && what.kind == "actor" && plan.desired.former_names.contains(what.name))
       entries.push_back(declared_entry("actor", plan.desired.former_names.at(what.name)));
-    if (is_group) // an actor declares the group of its name
+    // An actor declares the group of its name.
+    if (what.kind == "group")
       entries.push_back(declared_entry("actor", what.name));
+    if (what.kind == "actor" && plan.desired.actors.contains(what.name))
+      entries.push_back(declared_entry("group", what.name));
+    if (is_update && what.kind == "user" && plan.ownership.is_recorded() && !plan.ownership.was_recorded(entries[0]))
+      what.discard("overwrites a user that no file has declared, whose present password would stop working");
     std::set<std::string> others;
     for (const auto& entry : entries)
       for (auto& other : plan.ownership.other_files(entry))
         others.insert(std::move(other));
     if (!others.empty())
-      what.discard("overwrites the " + what.kind + " that " + strings::join(others, ", ")
-                   + " declares; if this file has moved from there, add --renamed-from " + *others.begin());
+      what.discard("overwrites the " + (is_update || what.kind != "actor" ? what.kind : "group") + " that "
+                   + strings::join(others, ", ") + " declares; if this file has moved from there, add --renamed-from "
+                   + *others.begin());
   }
 }
 

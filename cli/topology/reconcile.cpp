@@ -17,6 +17,7 @@
 #include "cli/link/link_plan.hpp"
 #include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
+#include "cli/topology/changed_inputs.hpp"
 #include "cli/topology/file_record.hpp"
 #include "cli/topology/namesake_topics.hpp"
 #include "cli/topology/own_types.hpp"
@@ -306,6 +307,8 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
   if (auto checked = refuse_foreign_records(plan.admin, plan.desired, actual, planned); !checked)
     return checked;
   if (auto checked = review_waiting_copies(plan.admin, plan.desired, actual, planned); !checked)
+    return checked;
+  if (auto checked = review_changed_inputs(plan.admin, plan.desired, actual, planned); !checked)
     return checked;
   if (scope != topology::plan_scope::everything)
     return {};

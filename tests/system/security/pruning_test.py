@@ -225,6 +225,26 @@ def a_plan_names_the_file_whose_group_it_changes():
 
 
 @cases.case
+def a_new_actor_takes_the_group_of_another_file_only_if_confirmed():
+    with secured() as broker:
+        apply(broker, "one.toml", group("totals", "max_attempts = 10"))
+        second = broker.folder / "two.toml"
+        second.write_text(counter("totals"))
+        check_contains(broker.run("apply", second, code=1).out, f"overwrites the group that {broker.folder}/one.toml")
+
+
+@cases.case
+def a_file_overwrites_a_user_made_by_hand_only_if_confirmed():
+    with secured() as broker:
+        password, file = broker.folder / "password", broker.folder / "one.toml"
+        password.write_text("the first password")
+        broker.run("user", "create", "ada", "--password-file", password)
+        file.write_text(access("ada"))
+        refusal = broker.run("apply", file, env={"PASSWORD": "another-password"}, code=1).out
+        check_contains(refusal, "overwrites a user that no file has declared")
+
+
+@cases.case
 def a_dead_letter_topic_stays_while_another_file_declares_its_group():
     with secured() as broker:
         apply(broker, "one.toml", topics("jobs", "unsent"))

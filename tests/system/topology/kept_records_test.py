@@ -275,6 +275,107 @@ def a_reset_needs_force_to_repeat_asks_whose_failure_is_forgotten(broker):
     broker.run("actor", "reset", "asked", "--yes", "--force", deadline_s=90)
 
 
+def refused_plan(broker, file):
+    return broker.run("apply", file, code=1).out
+
+
+def stage(name, source, target, extra=""):
+    return f'[[actor]]\nname = "@-{name}"\ntype = "copy"\ninputs = ["@-{source}"]\noutputs = ["@-{target}"]\n{extra}\n'
+
+
+def pipeline(broker, name, *stages):
+    file = broker.folder / f"{name}.toml"
+    topics = 'topic = [{name = "@-in"}, {name = "@-mid"}, {name = "@-other"}, {name = "@-out"}]\n'
+    file.write_text((topics + "".join(stages)).replace("@", name))
+    return file
+
+
+@cases.case
+def a_new_stage_before_an_actor_repeats_no_record_unasked(broker):
+    for name, extra in ("staged", ""), ("queued", 'mode = "queue"'):
+        last = f"{name}-last"
+        broker.run("apply", pipeline(broker, name, stage("last", "in", "out", extra)))
+        broker.produce(f"{name}-in", ["1"])
+        broker.run("actor", "wait", last)
+        longer = pipeline(broker, name, stage("first", "in", "mid"), stage("last", "mid", "out", extra))
+        check_contains(refused_plan(broker, longer), f"records of topic {name}-in that actor {last} has already")
+        broker.run("actor", "pause", last)
+        broker.run("apply", longer, "--yes")
+        broker.run("actor", "wait", f"{name}-first")
+        broker.run("group", "reset-offsets", last, "-t", f"{name}-mid", "--to", "end")
+        broker.run("actor", "resume", last)
+        broker.produce(f"{name}-in", ["2"])
+        broker.run("actor", "wait", f"{name}-first")
+        broker.run("actor", "wait", last)
+        check_equal(committed(broker, f"{name}-out"), ["1", "2"], "the outputs after the remedy")
+        shorter = pipeline(broker, name, stage("first", "in", "mid"), stage("last", "in", "out", extra))
+        check_contains(refused_plan(broker, shorter), f"that actor {last} has already handled")
+
+
+@cases.case
+def an_input_moves_to_another_actor_with_the_same_output_only_after_a_confirmation(broker):
+    def refusal(*stages):
+        return refused_plan(broker, pipeline(broker, "moved", *stages))
+
+    first, second = stage("a", "in", "out"), stage("b", "other", "out")
+    broker.run("apply", pipeline(broker, "moved", first, second))
+    broker.produce("moved-other", ["1"])
+    broker.run("actor", "wait", "moved-b")
+    repeated = "topic moved-other that actor moved-b has already handled"
+    check_contains(refusal(first.replace('["@-in"]', '["@-in", "@-other"]')), repeated)
+    check_contains(refusal(first, stage("b", "mid", "out"), stage("c", "other", "out")), repeated)
+    check_contains(refusal(first, stage("c", "other", "out", 'options.filter = "1"')), repeated, "renamed_from")
+    broker.run("apply", pipeline(broker, "moved", first, second, stage("c", "other", "out", 'options.filter = "2"')))
+
+
+@cases.case
+def an_actor_leaves_an_input_that_another_one_writes_only_after_a_confirmation(broker):
+    broker.run("apply", pipeline(broker, "fed", stage("first", "in", "mid"), stage("last", "mid", "out")))
+    broker.produce("fed-in", ["1"])
+    broker.run("actor", "wait", "fed-last")
+    moved = pipeline(broker, "fed", stage("first", "in", "other"), stage("last", "other", "out"))
+    refusal = refused_plan(broker, moved)
+    check_contains(refusal, "what actor fed-first still writes to topic fed-mid")
+    check("already handled" not in refusal, "the first actor sends no earlier record to its new output")
+
+
+@cases.case
+def a_source_gets_another_name_or_path_only_after_a_confirmation(broker):
+    def source(name, path):
+        text = f'[[actor]]\nname = "@-{name}"\ntype = "file_source"\noutputs = ["@-out"]\noptions.path = "{path}"\n'
+        return pipeline(broker, "logs", text)
+
+    (broker.folder / "a.log").write_text("one\n")
+    broker.run("apply", source("a", broker.folder / "a.log"))
+    expect(lambda: committed(broker, "logs-out"), ["one"], "the line")
+    check_contains(refused_plan(broker, source("b", broker.folder / "a.log")), "actor logs-a has read", "renamed_from")
+    check_contains(refused_plan(broker, source("a", broker.folder / "a.log*")), "may read lines again")
+
+
+@cases.case
+def an_input_with_a_backlog_is_not_removed_unasked(broker):
+    for name, extra in ("behind", ""), ("waiting", 'mode = "queue"'):
+        broker.run("apply", pipeline(broker, name, stage("a", "in", "out", extra)))
+        broker.run("actor", "pause", f"{name}-a")
+        broker.produce(f"{name}-in", ["1"])
+        switched = pipeline(broker, name, stage("a", "other", "out", extra))
+        check_contains(refused_plan(broker, switched), f"leaves records of topic {name}-in unhandled")
+        broker.run("actor", "resume", f"{name}-a")
+        broker.run("actor", "wait", f"{name}-a")
+        broker.run("apply", switched)
+
+
+@cases.case
+def a_rename_leaves_no_running_reader_with_the_old_changelog(broker):
+    apply_script(broker, "account", "function handle(record, state) state.n = 1 end")
+    broker.produce("account-in", ["k:1"], "--key-separator", ":")
+    broker.run("actor", "wait", "account")
+    apply_script(broker, "looker", "function handle(record) end", 'tables = ["account-changelog"]')
+    check_contains(broker.refused("actor", "rename", "account", "wallet"), "actor 'looker' uses", "wallet-changelog")
+    broker.run("actor", "pause", "looker")
+    broker.run("actor", "rename", "account", "wallet")
+
+
 if __name__ == "__main__":
     settings = {
         "authorizer_enable": "true",
@@ -283,5 +384,7 @@ if __name__ == "__main__":
         "admin_listener": "off",
         "group_initial_rebalance_delay_ms": 0,
     }
-    with node.Node(process.workdir("kept"), settings=settings | console_api.SMALL_INTERNAL_TOPICS) as shared:
+    folder = process.workdir("kept")
+    settings["file_directories"] = folder
+    with node.Node(folder, settings=settings | console_api.SMALL_INTERNAL_TOPICS) as shared:
         main(cases, shared)

@@ -1,0 +1,15 @@
+// Reviews a plan for changes of inputs after which records are left unhandled, or are handled a second time.
+#pragma once
+
+#include "runtime/topology/plan.hpp"
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+/// Marks an actor that loses an input in which records wait, or to which an actor writes. Also marks one that begins to
+/// read records which it, or an actor with the same destination, stops reading in this plan.
+result<void> review_changed_inputs(admin_client& admin, const topology::desired_state& desired,
+                                   const topology::cluster_state& actual, topology::plan& planned);
+
+} // namespace troupe::command
