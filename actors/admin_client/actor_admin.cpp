@@ -145,15 +145,15 @@ result<metadata::actor_configs> find_version_stamp(admin_client& admin, const st
   return find_actor_configs(admin, name, keys);
 }
 
-result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name) {
-  auto all = admin.share_offsets(name);
+result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const metadata::actor_definition& actor) {
+  auto all = admin.share_offsets(actor.name);
   if (!all)
     return fail(std::move(all));
-  if (all->empty())
+  if (!std::ranges::all_of(actor.inputs, [&](const std::string& topic) { return all->contains(topic); }))
     return fail(errc::busy, "no worker has started yet");
   std::map<std::int32_t, std::int64_t> lags;
-  for (const auto& [topic, partitions] : *all)
-    for (const auto& [partition, at] : partitions) {
+  for (const auto& topic : actor.inputs)
+    for (const auto& [partition, at] : all->at(topic)) {
       if (at.lag < 0)
         return fail(errc::busy, "it is not known for " + topic + "-" + std::to_string(partition.value()));
       lags[worker::no_instance] += at.lag;

@@ -24,8 +24,8 @@ result<metadata::actor_configs> find_actor_configs(admin_client& admin, const st
 /// Likewise the configs of its version. Empty for version 0.
 result<metadata::actor_configs> find_version_stamp(admin_client& admin, const std::string& name);
 
-/// A queue actor's unfinished records, under worker::no_instance.
-result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name);
+/// The unfinished records of a queue actor's present inputs, under worker::no_instance.
+result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const metadata::actor_definition& actor);
 
 /// For each actor whose group is stable while an instance runs on no node, a sentence that says so. It takes a second
 /// if there is one, because reports lag behind a rebalance.

@@ -37,7 +37,7 @@ public:
   result<void> run(worker::partition_offsets& passed) {
     if (actor_.is_queue())
       return poll([this] {
-        return admin_requests::queue_lag(admin_, actor_.name).and_then([](auto lags) {
+        return admin_requests::queue_lag(admin_, actor_).and_then([](auto lags) {
           return lags[worker::no_instance] > 0 ? fail(errc::busy, "its queue is not empty") : result<void>{};
         });
       });

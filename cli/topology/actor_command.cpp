@@ -43,7 +43,7 @@ struct actor_arguments {
 result<std::map<std::int32_t, std::int64_t>> instance_lags(admin_client& admin,
                                                            const metadata::actor_definition& actor) {
   if (actor.is_queue())
-    return admin_requests::queue_lag(admin, actor.name);
+    return admin_requests::queue_lag(admin, actor);
   auto committed = admin.committed_offsets(actor.name);
   if (!committed)
     return fail(std::move(committed));

@@ -21,7 +21,7 @@ result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::act
   if (!call.has_time())
     return fail(errc::timed_out, "the request ran out of time");
   if (actor.is_queue())
-    return admin_requests::queue_lag(call.admin, actor.name);
+    return admin_requests::queue_lag(call.admin, actor);
   auto committed = call.admin.committed_offsets(actor.name);
   if (!committed)
     return fail(std::move(committed));
