@@ -1,5 +1,7 @@
 #include "actors/operations/security_changes.hpp"
 
+#include "actors/admin_client/declaration_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
@@ -57,6 +59,22 @@ result<void> check_acl_change(admin_client& admin, const acl_list& added, const 
 
 result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {
   return is_dry_run ? check_acl_change(admin, acls, {}) : security_admin{admin}.create_acls(acls);
+}
+
+result<void> add_acls_by_hand(admin_client& admin, const acl_list& acls, bool is_dry_run) {
+  // First, because the new ACLs may deny the caller these requests.
+  auto recorded = is_dry_run ? metadata::owners_by_entry{} : admin_requests::list_declarations(admin);
+  if (!recorded && admin_requests::is_unavailable(recorded.error()))
+    return fail(std::move(recorded));
+  metadata::owners_by_entry granted;
+  const auto is_actor = [](const std::string& owner) { return owner.starts_with(metadata::actor_owner_prefix); };
+  for (const auto& acl : acls)
+    if (const auto entry = metadata::declared_entry(acl);
+        recorded && recorded->contains(entry) && std::ranges::all_of(recorded->at(entry), is_actor))
+      granted[entry] = recorded->at(entry);
+  return (granted.empty() ? result<void>{} : admin_requests::alter_declarations(admin, {}, granted)).and_then([&] {
+    return add_acls(admin, acls, is_dry_run);
+  });
 }
 
 result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {

@@ -21,6 +21,8 @@ using acl_list = std::vector<security::acl_binding>;
 /// Fails if the broker would refuse the change, for example because it leaves no administrator.
 result<void> check_acl_change(admin_client& admin, const acl_list& added, const acl_list& removed);
 result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run);
+/// Likewise. Those that only `grant_acls` has created so far no longer end with their actors.
+result<void> add_acls_by_hand(admin_client& admin, const acl_list& acls, bool is_dry_run);
 /// Exactly these. Returns those that are removed.
 result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run);
 

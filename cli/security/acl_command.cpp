@@ -85,7 +85,7 @@ int add_acl_bindings(const acl_arguments& arguments, const streams& to, admin_cl
     return report_usage(to, acls.error());
   for (const auto& warning : operations::acl_warnings(*acls))
     report(to, "warning: " + warning);
-  auto created = operations::add_acls(client, *acls, arguments.is_dry_run);
+  auto created = operations::add_acls_by_hand(client, *acls, arguments.is_dry_run);
   return created ? print_acls(arguments, to, *acls, arguments.is_dry_run ? "would add" : "added")
                  : report(to, created.error());
 }

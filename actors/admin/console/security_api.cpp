@@ -110,7 +110,7 @@ result<json> post_acls(api_call& call) {
   auto known = security_admin{call.admin}.list_acls();
   if (!known && known.error() != errc::permission_denied)
     return fail(std::move(known));
-  if (auto added = operations::add_acls(call.admin, *acls, arguments.flag("dry_run")); !added)
+  if (auto added = operations::add_acls_by_hand(call.admin, *acls, arguments.flag("dry_run")); !added)
     return fail(std::move(added));
   std::set<security::acl_binding> existing;
   if (known)

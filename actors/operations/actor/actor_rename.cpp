@@ -148,9 +148,11 @@ private:
   result<void> protect_new_topics() {
     for (const auto role : metadata::topic_roles) {
       const auto topic = metadata::owned_topic(to_, role);
-      if (!copied_roles_.contains(role) && admin_.describe_topic(topic)) // it is somebody else's
+      const auto former = metadata::owned_topic(from_, role);
+      // An existing topic that is not copied or replaced is somebody else's.
+      if (!copied_roles_.contains(role) && (admin_.describe_topic(former) || admin_.describe_topic(topic)))
         continue;
-      if (auto copied = copy_denials(admin_, metadata::owned_topic(from_, role), topic); !copied)
+      if (auto copied = copy_denials(admin_, former, topic); !copied)
         return copied;
     }
     return {};

@@ -1,6 +1,7 @@
 // What the brokers of a cluster link report: the source's topics, configs and ACLs, and the progress of partitions.
 #include "runtime/metadata/acl_scope.hpp"
 #include "runtime/metadata/configs/config_value.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
 #include "runtime/metadata/controller/config_control.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/controller/topic_control.hpp"
@@ -32,8 +33,9 @@ bool guards_promoted_topic(const acl_binding& acl, const std::vector<topic_ptr>&
   });
 }
 
-/// For a mirror that is being promoted, and has the owner of its source. An actor of that name in this cluster is the
-/// same actor only if one of its inputs or outputs has come from that cluster too. Otherwise the owner is retired.
+/// For a mirror that is being promoted, and has the owner of its source. An actor of that name in this cluster gets it
+/// only if it reads, as mirrors of the same cluster, all the topics whose records it may hold. A source must have such
+/// an output instead. Otherwise the owner is retired.
 std::vector<record> namesake_records(const metadata_image& image, const topic& promoted) {
   const auto owner = value_or_empty(promoted.configs, owner_key);
   const std::string name{owner.substr(0, owner.find('/'))};
@@ -44,9 +46,15 @@ std::vector<record> namesake_records(const metadata_image& image, const topic& p
     const auto* used = image.find_topic(topic_name);
     return used != nullptr && used->mirror->source_cluster_id == promoted.mirror->source_cluster_id;
   };
-  for (const auto* key : {"inputs", "outputs"})
-    if (std::ranges::any_of(split_list(value_or_empty(*configs, key)), has_same_source))
-      return {};
+  const auto listed = [&](std::string_view key) { return split_list(value_or_empty(*configs, key)); };
+  auto read = listed("inputs");
+  read.append_range(listed("tables"));
+  const auto is_read = [&](std::string_view source) {
+    return std::ranges::contains(read, source) && has_same_source(source);
+  };
+  if (std::ranges::all_of(copied_from(promoted), is_read)
+      && std::ranges::any_of(read.empty() ? listed("outputs") : read, has_same_source))
+    return {};
   return {topic_config_record{promoted.id, std::string{owner_key}, retired_owner_value(name, *role_of_owner(owner))}};
 }
 

@@ -226,9 +226,25 @@ def a_rename_carries_the_denials_of_the_actors_topics():
         broker.run(*denial, "named", "--topic", "old-changelog")
         broker.run(*denial, "prefixed", "--prefixed", "--topic", "old-c")
         broker.run(*denial, "everywhere", "--topic", "*")
+        broker.run(*denial, "early", "--topic", "old-failed")
+        broker.create_topic("old-replay")
+        broker.produce("old-replay", ["a neighbour's record"])
+        broker.run(*denial, "neighbour", "--topic", "old-replay")
         broker.run("actor", "rename", "old", "new")
         acls = [(row["name"], row["principal"]) for row in broker.command("acl", "list") if "new" in row["name"]]
-        check_equal(sorted(acls), [("new-changelog", "User:named"), ("new-changelog", "User:prefixed")], "the denials")
+        wanted = [("new-changelog", "User:named"), ("new-changelog", "User:prefixed"), ("new-failed", "User:early")]
+        check_equal(sorted(acls), wanted, "the denials")
+
+
+@cases.case
+def an_acl_that_is_added_by_hand_after_an_equal_grant_stays():
+    with secured() as broker:
+        file = write(broker, copier())
+        broker.run("apply", file)
+        broker.run("acl", "add", "--user", "app", "--operation", "read", "--topic", "orders")
+        broker.run("apply", file)
+        broker.run("actor", "delete", "copier", "--yes")
+        check_equal([row["name"] for row in broker.command("acl", "list")], ["orders"], "the remaining ACLs")
 
 
 @cases.case

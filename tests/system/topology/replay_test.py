@@ -537,12 +537,13 @@ def an_actor_gets_no_replays_of_its_namesake_in_the_source_of_a_link(source):
     make_letters(source, "mirrored", STATELESS)
     source.run("actor", "pause", "mirrored")
     source.run("actor", "replay", "mirrored")
+    source.create_topic("shared")
     own = {"allow_scripts": "true", "admin_listener": "off", "group_initial_rebalance_delay_ms": 0}
     with node.Node(process.workdir("namesake"), settings=own | console_api.SMALL_INTERNAL_TOPICS) as broker:
-        broker.run("link", "create", "other", "--source", source.address, "--topics", "mirrored-replay")
+        broker.run("link", "create", "other", "--source", source.address, "--topics", "mirrored-replay|shared")
         broker.run("link", "status", "other", "--wait")
         check_equal(len(committed(broker, "mirrored-replay")), len(KEYS), "the mirrored replays")
-        deploy(broker, "mirrored", STATELESS, "", is_broken=False)
+        deploy(broker, "mirrored", STATELESS, 'tables = ["shared"]', is_broken=False)
         broker.produce("mirrored-in", ["{}"])
         broker.run("actor", "wait", "mirrored", deadline_s=90)
         check_equal(committed(broker, "mirrored-out"), ["mirrored-in"], "the outputs")
