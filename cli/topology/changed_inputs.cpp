@@ -1,10 +1,12 @@
 #include "cli/topology/changed_inputs.hpp"
 
 #include "actors/admin_client/tier_admin.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/topology/record_origins.hpp"
 
 #include <algorithm>
 #include <format>
+#include <ranges>
 
 namespace troupe::command {
 
@@ -19,17 +21,17 @@ topic_names inputs_only_of(const metadata::actor_definition& actor, const metada
   return topics;
 }
 
-/// Two sinks of one type may write to the same place.
-bool share_destination(const metadata::actor_definition& a, const metadata::actor_definition& b) {
-  if (a.outputs.empty() && b.outputs.empty())
-    return a.type == b.type;
-  return std::ranges::find_first_of(a.outputs, b.outputs) != a.outputs.end();
+std::string drain_advice(const std::string& actor) {
+  return std::format("stop the producers, run `troupe actor wait {}`, and let the delays, timers and windows of the "
+                     "actors before it end, which that command does not wait for",
+                     actor);
 }
 
 class input_review {
 public:
   input_review(admin_client& admin, const topology::desired_state& desired, const topology::cluster_state& actual)
-      : admin_(admin), desired_(desired), actual_(actual), writers_(actual.actors) {
+      : admin_(admin), desired_(desired), actual_(actual), writers_(actual.actors), planned_(desired.actors) {
+    planned_.insert(actual.actors.begin(), actual.actors.end());
     // A new actor reads from the beginning, whereas an existing one sends no earlier records to a new output.
     for (const auto& [name, actor] : desired.actors)
       if (const auto* stored = stored_version_of(name))
@@ -49,16 +51,26 @@ public:
     for (const auto& topic : before == nullptr ? topic_names{} : inputs_only_of(*before, &after))
       if (auto checked = mark_backlog(*before, topic, what); !checked)
         return checked;
+    const auto gained = inputs_only_of(after, before);
+    const auto is_new_source = before == nullptr && after.inputs.empty();
+    if (gained.empty() && !is_new_source)
+      return {};
+    const auto destinations = topology::destinations_of(after.name, planned_);
     for (const auto& [name, next] : next_versions_) {
       const auto& former = actual_.actors.at(name);
-      if (&former != before && !share_destination(former, after))
+      const auto lost = inputs_only_of(former, next);
+      const auto is_replaced_source =
+          is_new_source && next == nullptr && former.inputs.empty() && former.type == after.type;
+      if (lost.empty() && !is_replaced_source)
         continue;
-      if (before == nullptr && next == nullptr && former.type == after.type && former.inputs.empty()
-          && after.inputs.empty())
+      const auto reached = topology::destinations_of(name, actual_.actors);
+      if (&former != before && std::ranges::find_first_of(reached, destinations) == reached.end())
+        continue;
+      if (is_replaced_source)
         what.discard(std::format("it reads again whatever actor {} has read too; renamed_from continues where that "
                                  "one has stopped",
                                  name));
-      const auto repeated = find_common_origin(inputs_only_of(former, next), inputs_only_of(after, before));
+      const auto repeated = find_common_origin(lost, gained);
       if (!repeated)
         return std::unexpected{repeated.error()};
       if (*repeated)
@@ -77,20 +89,33 @@ private:
 
   /// How the actor can continue where `former` has stopped.
   std::string remedy_for(const metadata::actor_definition& actor, const std::string& former) const {
-    const auto drain =
-        std::format("to continue where that has stopped, stop the producers, run `troupe actor wait {}`", former);
-    const auto skip = std::format("`troupe group reset-offsets {} -t NEW_INPUT --to end`", actor.name);
-    if (stored_version_of(actor.name) != nullptr)
-      return std::format("{}, pause {}, apply, and once the actors before it have caught up, run {}", drain, actor.name,
-                         skip);
-    if (next_versions_.at(former) == nullptr)
+    const auto* stored = stored_version_of(actor.name);
+    if (stored == nullptr && next_versions_.at(former) == nullptr && actual_.actors.at(former).inputs == actor.inputs)
       return "renamed_from continues at its offsets";
-    return std::format("{}, create {} with an empty topic as its input, pause it, apply, and run {}", drain, actor.name,
-                       skip);
+    return std::format(
+        "to continue where that has stopped: {}. Then {}, and apply. Once the earlier records have all "
+        "reached the new input, run `troupe group reset-offsets {} -t NEW_INPUT --to end`, and resume it",
+        drain_advice(former),
+        stored != nullptr ? "pause " + stored->name
+                          : "create " + actor.name + " with an empty topic as its input, pause it",
+        actor.name);
+  }
+
+  /// Whether a rename may have copied the one topic to the other.
+  bool is_renamed_topic(const std::string& lost, const std::string& gained) const {
+    return std::ranges::any_of(metadata::topic_roles, [&](metadata::topic_role role) {
+      const auto former = lost.substr(0, lost.rfind('-'));
+      const auto current = gained.substr(0, gained.rfind('-'));
+      return lost == metadata::owned_topic(former, role) && gained == metadata::owned_topic(current, role)
+             && !actual_.actors.contains(former) && actual_.actors.contains(current);
+    });
   }
 
   /// A topic that has had records, and from which both sets of topics get theirs.
   result<std::optional<std::string>> find_common_origin(const topic_names& lost, const topic_names& gained) {
+    for (const auto& [former, current] : std::views::cartesian_product(lost, gained))
+      if (is_renamed_topic(former, current))
+        return former;
     const auto handled = topology::origins_of(lost, actual_.actors);
     for (const auto& topic : topology::origins_of(gained, writers_)) {
       if (!handled.contains(topic) || !actual_.topics.contains(topic))
@@ -107,7 +132,7 @@ private:
   result<void> mark_backlog(const metadata::actor_definition& actor, const std::string& topic, topology::change& what) {
     if (!actual_.topics.contains(topic))
       return {};
-    const auto remedy = std::format("first stop the producers, and run `troupe actor wait {}`", actor.name);
+    const auto remedy = "first " + drain_advice(actor.name);
     for (const auto& [name, writer] : actual_.actors)
       if (std::ranges::contains(writer.outputs, topic)) {
         what.discard(std::format("it misses what actor {} still writes to topic {}, such as delayed records; {}", name,
@@ -142,6 +167,7 @@ private:
   const topology::desired_state& desired_;
   const topology::cluster_state& actual_;
   std::map<std::string, metadata::actor_definition> writers_;
+  std::map<std::string, metadata::actor_definition> planned_;
   /// By the name of a stored actor that the file declares. Null for one that it drops.
   std::map<std::string, const metadata::actor_definition*> next_versions_;
 };

@@ -7,8 +7,8 @@
 
 namespace troupe::command {
 
-/// Marks an actor that loses an input in which records wait, or to which an actor writes. Also marks one that begins to
-/// read records which it, or an actor with the same destination, stops reading in this plan.
+/// Marks an actor that loses an input in which records wait, or to which an actor writes. Also marks one that gains an
+/// input, if its records have already reached the same actor or topic through an input that the plan gives up.
 result<void> review_changed_inputs(admin_client& admin, const topology::desired_state& desired,
                                    const topology::cluster_state& actual, topology::plan& planned);
 

@@ -62,7 +62,7 @@ std::vector<std::string> discards_of_options(const actor_transition& change) {
   if (new_traits.reads_files && option_value(before, "path") != option_value(after, "path"))
     losses.emplace_back(
         "it leaves the unread lines of files that only the former path matches, and may read lines again "
-        "from files that only the new one matches; options.start_at = \"end\" skips those");
+        "from files that only the new one matches");
   if (const auto key = new_traits.key_option; !key.empty() && option_value(before, key) != option_value(after, key))
     losses.push_back(
         "its state, timers and dead letters, and the records that it has already read, keep their former keys; " + reset

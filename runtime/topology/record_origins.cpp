@@ -17,4 +17,24 @@ std::set<std::string> origins_of(std::vector<std::string> topics,
   return found;
 }
 
+std::set<std::string> destinations_of(const std::string& actor,
+                                      const std::map<std::string, metadata::actor_definition>& actors) {
+  std::set<std::string> found;
+  for (std::vector unvisited{&actors.at(actor)}; !unvisited.empty();) {
+    const auto& reached = *unvisited.back();
+    unvisited.pop_back();
+    found.insert("actor " + reached.name);
+    if (reached.outputs.empty())
+      found.insert("sink " + reached.type);
+    for (const auto& topic : reached.outputs) {
+      if (!found.insert("topic " + topic).second)
+        continue;
+      for (const auto& [name, reader] : actors)
+        if (std::ranges::contains(reader.inputs, topic))
+          unvisited.push_back(&reader);
+    }
+  }
+  return found;
+}
+
 } // namespace troupe::topology

@@ -1,4 +1,4 @@
-// The topics from which the records of other topics have come. Pure.
+// Where records come from and where they go, by the inputs and outputs of actors. Pure.
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
@@ -10,5 +10,10 @@ namespace troupe::topology {
 /// These topics, the inputs of the actors that write them, and so on.
 std::set<std::string> origins_of(std::vector<std::string> topics,
                                  const std::map<std::string, metadata::actor_definition>& actors);
+
+/// This actor, its outputs, the actors that read those, and so on. The names are only for a comparison with another
+/// result. Two actors of one type without outputs may write to the same place, so they have a name in common.
+std::set<std::string> destinations_of(const std::string& actor,
+                                      const std::map<std::string, metadata::actor_definition>& actors);
 
 } // namespace troupe::topology

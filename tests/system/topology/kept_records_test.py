@@ -329,6 +329,21 @@ def an_input_moves_to_another_actor_with_the_same_output_only_after_a_confirmati
 
 
 @cases.case
+def an_input_moves_along_a_chain_only_after_a_confirmation(broker):
+    def chain(first_inputs, last_inputs):
+        first = stage("first", "in", "mid").replace('["@-in"]', first_inputs)
+        return pipeline(broker, "chain", first, stage("last", "in", "out").replace('["@-in"]', last_inputs))
+
+    early, late = ('["@-in", "@-other"]', '["@-mid"]'), ('["@-in"]', '["@-mid", "@-other"]')
+    broker.run("apply", chain(*late))
+    broker.produce("chain-other", ["1"])
+    broker.run("actor", "wait", "chain-last")
+    check_contains(refused_plan(broker, chain(*early)), "topic chain-other that actor chain-last has already")
+    broker.run("apply", chain(*early), "--yes")
+    check_contains(refused_plan(broker, chain(*late)), "topic chain-other that actor chain-first has already")
+
+
+@cases.case
 def an_actor_leaves_an_input_that_another_one_writes_only_after_a_confirmation(broker):
     broker.run("apply", pipeline(broker, "fed", stage("first", "in", "mid"), stage("last", "mid", "out")))
     broker.produce("fed-in", ["1"])
@@ -356,7 +371,9 @@ def a_source_gets_another_name_or_path_only_after_a_confirmation(broker):
 def an_input_with_a_backlog_is_not_removed_unasked(broker):
     for name, extra in ("behind", ""), ("waiting", 'mode = "queue"'):
         broker.run("apply", pipeline(broker, name, stage("a", "in", "out", extra)))
+        broker.run("actor", "wait", f"{name}-a")
         broker.run("actor", "pause", f"{name}-a")
+        expect(lambda name=name: "members 0" in broker.run("group", "describe", f"{name}-a").out, True, "the pause")
         broker.produce(f"{name}-in", ["1"])
         switched = pipeline(broker, name, stage("a", "other", "out", extra))
         check_contains(refused_plan(broker, switched), f"leaves records of topic {name}-in unhandled")
@@ -373,7 +390,13 @@ def a_rename_leaves_no_running_reader_with_the_old_changelog(broker):
     apply_script(broker, "looker", "function handle(record) end", 'tables = ["account-changelog"]')
     check_contains(broker.refused("actor", "rename", "account", "wallet"), "actor 'looker' uses", "wallet-changelog")
     broker.run("actor", "pause", "looker")
+    copier = stage("a", "in", "out")
+    broker.run("apply", pipeline(broker, "audit", copier.replace("@-in", "account-changelog")))
+    broker.run("actor", "wait", "audit-a")
+    broker.run("actor", "pause", "audit-a")
     broker.run("actor", "rename", "account", "wallet")
+    repointed = pipeline(broker, "audit", copier.replace("@-in", "wallet-changelog"))
+    check_contains(refused_plan(broker, repointed), "topic account-changelog that actor audit-a has already")
 
 
 if __name__ == "__main__":
