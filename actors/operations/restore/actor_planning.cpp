@@ -2,6 +2,7 @@
 
 #include "actors/operations/restore/topic_planning.hpp"
 #include "runtime/metadata/restore_holds.hpp"
+#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
 
@@ -66,6 +67,8 @@ public:
   void add_target_actors(const restore_target& target) {
     std::vector<std::string> held;
     for (const auto& [name, actor] : target.actors) {
+      if (has_stored_namesake(actor))
+        retire_letter_topics(name);
       if (is_waiting(target, name))
         plan_.waiting_actors.insert(name);
       if (!uses_arriving_topic(actor, plan_) && !plan_.waiting_actors.contains(name))
@@ -120,14 +123,34 @@ private:
            && std::ranges::all_of(actor.outputs, [this](const std::string& name) { return is_arriving(name); });
   }
 
+  /// Whether the backup's actor of that name reads none of its inputs.
+  bool has_stored_namesake(const metadata::actor_definition& actor) const {
+    const auto* configs = stored_.find(actor.name);
+    if (configs == nullptr || actor.inputs.empty())
+      return false;
+    const auto original = metadata::parse_actor(actor.name, *configs);
+    return original && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
+  }
+
+  /// The target's actor must neither handle nor delete the letters of its namesake.
+  void retire_letter_topics(const std::string& actor) {
+    for (auto& topic : plan_.topics)
+      for (const auto role : {metadata::topic_role::replay, metadata::topic_role::failed}) {
+        const auto owner = topic.configs.find(metadata::owner_key);
+        if (topic.action != topic_action::create || topic.name != metadata::owned_topic(actor, role)
+            || owner == topic.configs.end())
+          continue;
+        owner->second = metadata::retired_owner_value(actor, role);
+        plan_.notes.push_back("topic '" + topic.name + "' comes back without an owner, because this cluster's actor '"
+                              + actor + "' has other inputs; `troupe actor adopt` hands it over");
+      }
+  }
+
   /// Whether the offsets or the state that are restored under the actor's name are those of a consumer, or of an actor
   /// that has read other topics.
   bool meets_namesake(const metadata::actor_definition& actor, bool brings_state) const {
-    if (const auto* configs = stored_.find(actor.name)) {
-      const auto original = metadata::parse_actor(actor.name, *configs);
-      return brings_state && original && !actor.inputs.empty()
-             && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
-    }
+    if (stored_.contains(actor.name))
+      return brings_state && has_stored_namesake(actor);
     const auto group = plan_.groups.find(actor.name);
     if (group == plan_.groups.end())
       return false;

@@ -40,7 +40,7 @@ std::vector<record> namesake_records(const metadata_image& image, const topic& p
   const auto owner = value_or_empty(promoted.configs, owner_key);
   const std::string name{owner.substr(0, owner.find('/'))};
   const auto* configs = is_current_owner(owner) ? image.actors().find(name) : nullptr;
-  if (configs == nullptr)
+  if (configs == nullptr || promoted.mirror->since != timestamp_ms{0}) // before a failback, it was this actor's
     return {};
   const auto has_same_source = [&](std::string_view topic_name) {
     const auto* used = image.find_topic(topic_name);

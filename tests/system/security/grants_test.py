@@ -248,6 +248,24 @@ def an_acl_that_is_added_by_hand_after_an_equal_grant_stays():
 
 
 @cases.case
+def an_actor_that_has_dropped_an_input_keeps_its_topics_through_a_failback():
+    def take_over(target, source, *steps):
+        target.run("link", "create", "dr", "--source", source.address)
+        for step in (*steps, ("status", "dr", "--wait"), ("promote", "dr"), ("delete", "dr", "--yes")):
+            target.run("link", *step)
+
+    with secured() as primary, secured() as standby:
+        primary.run("apply", write(primary, copier().replace('["orders"]', '["orders", "others"]')))
+        primary.create_topic("copier-failed")
+        primary.run("actor", "adopt", "copier", "copier-failed", "--yes")
+        primary.run("apply", write(primary, copier()))
+        primary.run("actor", "pause", "copier")
+        take_over(standby, primary)
+        take_over(primary, standby, ("failback", "dr", "--yes"))
+        check_contains(primary.run("actor", "delete", "copier", "--delete-state", "--dry-run").out, "copier-failed")
+
+
+@cases.case
 def a_file_without_the_line_grants_nothing():
     with secured() as broker:
         for more in ("", "grant_acls = false"):

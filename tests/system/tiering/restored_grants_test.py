@@ -128,5 +128,29 @@ def a_restore_gives_no_owner_to_a_user_or_quota_made_by_hand():
         check_equal([len(target.command(kind, "list")) for kind in ("user", "quota")], [1, 1], "the user and the quota")
 
 
+@cases.case
+def a_namesake_with_other_inputs_gets_no_restored_letters():
+    def define(brokers, source):
+        file = brokers.folder / "import.toml"
+        file.write_text(
+            f'topic = [{{name = "{source}"}}, {{name = "{source}-out"}}]\n'
+            f'actor = [{{name = "import", type = "copy", inputs = ["{source}"], outputs = ["{source}-out"]}}]\n'
+        )
+        brokers.members[0].run("apply", file)
+
+    store = new_store()
+    with StoreCluster(store) as source:
+        define(source, "staff")
+        for role in ("replay", "failed"):
+            source.produce_numbers(source.add_topic(f"import-{role}"), [7])
+            source.run("actor", "adopt", "import", f"import-{role}", "--yes")
+        source.await_backup("import-replay", "import-failed")
+    with StoreCluster(store) as target:
+        define(target, "public")
+        target.restore()
+        target.run("actor", "delete", "import", "--delete-state", "--yes")
+        check_contains(target.run("topic", "list").out, "import-replay", "import-failed")
+
+
 if __name__ == "__main__":
     main(cases)
