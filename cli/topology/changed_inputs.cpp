@@ -21,6 +21,10 @@ topic_names inputs_only_of(const metadata::actor_definition& actor, const metada
   return topics;
 }
 
+bool overlap(const std::set<std::string>& a, const std::set<std::string>& b) {
+  return std::ranges::any_of(a, [&](const std::string& one) { return b.contains(one); });
+}
+
 std::string drain_advice(const std::string& actor) {
   return std::format("stop the producers, run `troupe actor wait {}`, and let the delays, timers and windows of the "
                      "actors before it end, which that command does not wait for",
@@ -30,17 +34,15 @@ std::string drain_advice(const std::string& actor) {
 class input_review {
 public:
   input_review(admin_client& admin, const topology::desired_state& desired, const topology::cluster_state& actual)
-      : admin_(admin), desired_(desired), actual_(actual), writers_(actual.actors), planned_(desired.actors) {
+      : admin_(admin), desired_(desired), actual_(actual), planned_(desired.actors), writers_(desired.actors) {
     planned_.insert(actual.actors.begin(), actual.actors.end());
-    // A new actor reads from the beginning, whereas an existing one sends no earlier records to a new output.
+    for (const auto& [name, stored] : actual.actors) {
+      next_versions_[name] = desired.dropped_actors.contains(name) ? nullptr : &stored;
+      writers_["stored " + name] = stored;
+    }
     for (const auto& [name, actor] : desired.actors)
       if (const auto* stored = stored_version_of(name))
         next_versions_[stored->name] = &actor;
-      else
-        writers_[name] = actor;
-    for (const auto& name : desired.dropped_actors)
-      if (actual.actors.contains(name))
-        next_versions_.try_emplace(name, nullptr);
   }
 
   result<void> review(topology::change& what) {
@@ -56,26 +58,21 @@ public:
     if (gained.empty() && !is_new_source)
       return {};
     const auto destinations = topology::destinations_of(after.name, planned_);
-    for (const auto& [name, next] : next_versions_) {
-      const auto& former = actual_.actors.at(name);
-      const auto lost = inputs_only_of(former, next);
-      const auto is_replaced_source =
-          is_new_source && next == nullptr && former.inputs.empty() && former.type == after.type;
-      if (lost.empty() && !is_replaced_source)
+    for (const auto& [name, former] : actual_.actors) {
+      if (&former != before && !overlap(topology::destinations_of(name, actual_.actors), destinations))
         continue;
-      const auto reached = topology::destinations_of(name, actual_.actors);
-      if (&former != before && std::ranges::find_first_of(reached, destinations) == reached.end())
-        continue;
-      if (is_replaced_source)
+      if (is_new_source && next_versions_.at(name) == nullptr && former.inputs.empty() && former.type == after.type)
         what.discard(std::format("it reads again whatever actor {} has read too; renamed_from continues where that "
                                  "one has stopped",
                                  name));
-      const auto repeated = find_common_origin(lost, gained);
+      const auto repeated = abandoned_inputs(former, destinations).and_then([&](const topic_names& lost) {
+        return find_common_origin(lost, gained);
+      });
       if (!repeated)
         return std::unexpected{repeated.error()};
       if (*repeated)
-        what.discard(std::format("it gets the records of topic {} that actor {} has already handled; {}", **repeated,
-                                 name, remedy_for(after, name)));
+        what.discard(std::format("it may get records of {} that actor {} has already handled; {}", **repeated, name,
+                                 remedy_for(after, name)));
     }
     return {};
   }
@@ -87,11 +84,32 @@ private:
     return found == actual_.actors.end() ? nullptr : &found->second;
   }
 
+  /// The present and former inputs whose records this actor will no longer take to all of these destinations.
+  result<topic_names> abandoned_inputs(const metadata::actor_definition& actor,
+                                       const std::set<std::string>& destinations) {
+    const auto keys = [](const auto& offsets) { return topic_names{std::from_range, offsets | std::views::keys}; };
+    auto topics = actor.is_queue() ? admin_.share_offsets(actor.name).transform(keys)
+                                   : admin_.committed_offsets(actor.name).transform(keys);
+    if (!topics)
+      return topics;
+    const auto* next = next_versions_.at(actor.name);
+    const auto is_given_up = [&](const std::string& output) {
+      return destinations.contains("topic " + output) && !std::ranges::contains(next->outputs, output);
+    };
+    const auto keeps_outputs = next != nullptr && std::ranges::none_of(actor.outputs, is_given_up);
+    std::erase_if(*topics, [&](const std::string& topic) {
+      const auto is_own = [&](metadata::topic_role role) { return topic == metadata::owned_topic(actor.name, role); };
+      return (keeps_outputs && std::ranges::contains(next->inputs, topic)) || topic == actor.dead_letter_topic
+             || std::ranges::any_of(metadata::topic_roles, is_own);
+    });
+    return topics;
+  }
+
   /// How the actor can continue where `former` has stopped.
   std::string remedy_for(const metadata::actor_definition& actor, const std::string& former) const {
     const auto* stored = stored_version_of(actor.name);
     if (stored == nullptr && next_versions_.at(former) == nullptr && actual_.actors.at(former).inputs == actor.inputs)
-      return "renamed_from continues at its offsets";
+      return actor.is_queue() ? "keep the name " + former : "renamed_from continues at its offsets";
     return std::format(
         "to continue where that has stopped: {}. Then {}, and apply. Once the earlier records have all "
         "reached the new input, run `troupe group reset-offsets {} -t NEW_INPUT --to end`, and resume it",
@@ -111,20 +129,20 @@ private:
     });
   }
 
-  /// A topic that has had records, and from which both sets of topics get theirs.
+  /// From which both a lost input that has had records and a gained one get theirs.
   result<std::optional<std::string>> find_common_origin(const topic_names& lost, const topic_names& gained) {
-    for (const auto& [former, current] : std::views::cartesian_product(lost, gained))
-      if (is_renamed_topic(former, current))
-        return former;
-    const auto handled = topology::origins_of(lost, actual_.actors);
-    for (const auto& topic : topology::origins_of(gained, writers_)) {
-      if (!handled.contains(topic) || !actual_.topics.contains(topic))
+    const auto origins = topology::origins_of(gained, writers_);
+    for (const auto& topic : lost) {
+      const auto handled = topology::origins_of({topic}, actual_.actors);
+      const auto common = std::ranges::find_first_of(handled, origins);
+      const auto is_copied = [&](const std::string& current) { return is_renamed_topic(topic, current); };
+      if (!actual_.topics.contains(topic) || (common == handled.end() && std::ranges::none_of(gained, is_copied)))
         continue;
       const auto ends = admin_.list_offsets(topic, admin_client::latest);
       if (!ends)
         return std::unexpected{ends.error()};
       if (std::ranges::any_of(*ends, [](const auto& end) { return end.second > offset{0}; }))
-        return topic;
+        return common == handled.end() ? "topic " + topic : *common;
     }
     return std::nullopt;
   }
@@ -166,9 +184,9 @@ private:
   admin_client& admin_;
   const topology::desired_state& desired_;
   const topology::cluster_state& actual_;
-  std::map<std::string, metadata::actor_definition> writers_;
   std::map<std::string, metadata::actor_definition> planned_;
-  /// By the name of a stored actor that the file declares. Null for one that it drops.
+  std::map<std::string, metadata::actor_definition> writers_; ///< both versions of each, because it may have a backlog
+  /// By the name of a stored actor. Null for one that the file drops.
   std::map<std::string, const metadata::actor_definition*> next_versions_;
 };
 

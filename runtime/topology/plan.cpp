@@ -496,7 +496,8 @@ private:
     if (const auto* former = existing ? nullptr : former_name(wanted))
       what.discard("looks like actor " + *former
                    + " under another name, but starts without its state and offsets, and repeats its "
-                     "outputs; renamed_from keeps them");
+                     "outputs; "
+                   + (wanted.is_queue() ? "a queue must keep its name" : "renamed_from keeps them"));
     // key_of() implies exactly-once.
     if (const auto* told = told_entity(wanted);
         told && !traits.repartitions && wanted.guarantee == metadata::actor_guarantee::at_least_once)

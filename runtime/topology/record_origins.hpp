@@ -7,7 +7,7 @@
 
 namespace troupe::topology {
 
-/// These topics, the inputs of the actors that write them, and so on.
+/// These topics, the inputs of the actors that write them, and so on, each as "topic NAME". A source is "actor NAME".
 std::set<std::string> origins_of(std::vector<std::string> topics,
                                  const std::map<std::string, metadata::actor_definition>& actors);
 

@@ -349,9 +349,28 @@ def an_actor_leaves_an_input_that_another_one_writes_only_after_a_confirmation(b
     broker.produce("fed-in", ["1"])
     broker.run("actor", "wait", "fed-last")
     moved = pipeline(broker, "fed", stage("first", "in", "other"), stage("last", "other", "out"))
-    refusal = refused_plan(broker, moved)
-    check_contains(refusal, "what actor fed-first still writes to topic fed-mid")
-    check("already handled" not in refusal, "the first actor sends no earlier record to its new output")
+    check_contains(refused_plan(broker, moved), "what actor fed-first still writes to topic fed-mid")
+
+
+@cases.case
+def an_input_that_an_earlier_apply_has_removed_comes_back_elsewhere_only_after_a_confirmation(broker):
+    only = stage("a", "in", "out")
+    broker.run("apply", pipeline(broker, "later", only.replace('["@-in"]', '["@-in", "@-other"]')))
+    broker.produce("later-other", ["1"])
+    broker.run("actor", "wait", "later-a")
+    broker.run("apply", pipeline(broker, "later", only))
+    moved = pipeline(broker, "later", only, stage("b", "other", "out"))
+    check_contains(refused_plan(broker, moved), "topic later-other that actor later-a has already")
+
+
+@cases.case
+def an_output_moves_to_a_new_stage_only_after_a_confirmation(broker):
+    first = stage("a", "in", "mid")
+    broker.run("apply", pipeline(broker, "handed", first.replace('["@-mid"]', '["@-mid", "@-out"]')))
+    broker.produce("handed-in", ["1"])
+    broker.run("actor", "wait", "handed-a")
+    moved = pipeline(broker, "handed", first, stage("b", "mid", "out"))
+    check_contains(refused_plan(broker, moved), "topic handed-in that actor handed-a has already")
 
 
 @cases.case
