@@ -45,6 +45,7 @@ topology::actor_usage usage_of(const metadata::actor_definition& actor, const ap
           .has_changelog = placed.has_changelog(),
           .has_repartition_topic = placed.repartitions() || may_forward,
           .is_keyed = placed.is_keyed(),
+          .uses_event_time = traits.keeps_time && !traits.ignores_event_time,
           .has_windows = traits.has_windows && !traits.has_late_output};
 }
 
@@ -99,6 +100,11 @@ public:
       : file_(file), actors_(profile_actors(file, declared, stored)) {
     for (const auto& topic : file.topics)
       declared_topics_.insert(topic.name);
+  }
+
+  void allow_for_older_nodes() {
+    for (auto& [name, actor] : actors_)
+      actor.waits_by_acl = true;
   }
 
   std::vector<topology::needed_acl> of(const config::actor_entry& entry) const {
@@ -386,9 +392,14 @@ config::mistakes check_grants(const config::topology& file) {
 actor_grants granted_acls(const planning& plan, const admin_requests::actors_by_name& stored) {
   if (plan.file.granted_actors.empty())
     return {};
-  auto grants = file_needs{plan.file, plan.desired.actors, remaining_actors(stored, plan)}.grants();
+  file_needs needs{plan.file, plan.desired.actors, remaining_actors(stored, plan)};
   // Until the upgrade is finalized, no actor has a replay topic, and the plan stays that of 0.9.0.
-  if (!application_support::has_metadata_level(plan.admin, metadata::metadata_level::recorded_owners).value_or(true))
+  const auto is_finalized =
+      application_support::has_metadata_level(plan.admin, metadata::metadata_level::recorded_owners).value_or(true);
+  if (!is_finalized)
+    needs.allow_for_older_nodes();
+  auto grants = needs.grants();
+  if (!is_finalized)
     for (const auto& entry : plan.file.actors) {
       const auto topic = metadata::owned_topic(entry.definition.name, metadata::topic_role::replay);
       auto names_it = [&](const auto& other) { return metadata::names_topic(other.definition, topic); };

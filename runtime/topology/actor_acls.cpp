@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/placement/report.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
 
 #include <algorithm>
 
@@ -11,6 +12,20 @@ namespace {
 
 using metadata::acl_operation;
 using metadata::acl_resource;
+
+/// As the nodes build it.
+worker::actor_graph graph_of_profiles(const profiled_actors& actors) {
+  worker::actor_graph graph;
+  for (const auto& [name, actor] : actors) {
+    const auto& definition = actor.definition;
+    graph.add({.name = name,
+               .inputs = definition.inputs,
+               .outputs = definition.outputs,
+               .is_queue = definition.is_queue(),
+               .tables = definition.wait_for_upstream ? definition.tables : std::vector<std::string>{}});
+  }
+  return graph;
+}
 
 class need_collector {
 public:
@@ -22,10 +37,11 @@ public:
   std::vector<needed_acl> collect() && {
     add_named_topics();
     add_groups();
-    if (definition_.is_queue()) // its workers have no state and no transactions
+    if (definition_.is_queue()) // its workers have no state and no transactions, and wait for no other actor
       return std::move(needs_);
     add_transactions();
     add_own_topics();
+    add_upstream(); // last, so that it can leave out what the others imply
     return std::move(needs_);
   }
 
@@ -33,7 +49,10 @@ private:
   void add(acl_operation operation, acl_resource resource, const std::string& name, const std::string& purpose,
            bool is_certain = true) {
     auto covers = [&](const needed_acl& other) {
-      return other.acl.resource == resource && other.acl.name == name && other.acl.operation == operation;
+      const auto implies_describe =
+          other.acl.operation == acl_operation::read || other.acl.operation == acl_operation::write;
+      return other.acl.resource == resource && other.acl.name == name
+             && (other.acl.operation == operation || (operation == acl_operation::describe && implies_describe));
     };
     if (std::ranges::none_of(needs_, covers))
       needs_.push_back(
@@ -131,6 +150,26 @@ private:
       add(acl_operation::read, acl_resource::topic, topic, "to read its replayed dead letters and repeated inputs",
           is_certain);
       add(acl_operation::remove, acl_resource::topic, topic, "to delete the records that it has handled", is_certain);
+    }
+  }
+
+  void add_upstream() {
+    if (!actor_.waits_by_acl || (!definition_.wait_for_upstream && !usage_.uses_event_time))
+      return;
+    const auto is_certain = definition_.wait_for_upstream || usage_.is_known;
+    const auto graph = graph_of_profiles(actors_);
+    for (const auto* one : graph.upstream_of(definition_.name)) {
+      if (one->is_queue)
+        continue;
+      const auto purpose = "to wait for actor '" + one->name + "'";
+      add(acl_operation::describe, acl_resource::group, one->name, purpose, is_certain);
+      for (const auto& topic : one->inputs)
+        add(acl_operation::describe, acl_resource::topic, topic, purpose, is_certain);
+      if (one->inputs.empty()) // a source commits its progress as an offset of this topic
+        add(acl_operation::describe, acl_resource::topic, metadata::changelog_topic(one->name), purpose, is_certain);
+      if (const auto& usage = actors_.at(one->name).usage; usage.has_repartition_topic)
+        add(acl_operation::describe, acl_resource::topic, metadata::repartition_topic(one->name), purpose,
+            is_certain && usage.is_known);
     }
   }
 

@@ -14,7 +14,8 @@ struct actor_usage {
   bool is_known = false;
   bool has_changelog = true;
   bool has_repartition_topic = true;
-  bool is_keyed = false;    ///< only a rescale adds partitions to its own topics, with the operator's permissions
+  bool is_keyed = false; ///< only a rescale adds partitions to its own topics, with the operator's permissions
+  bool uses_event_time = true;
   bool has_windows = false; ///< otherwise only its code could tell whether it has late records, from a join
 };
 
@@ -22,6 +23,8 @@ struct profiled_actor {
   metadata::actor_definition definition;
   actor_usage usage{};
   std::int32_t instances = 1; ///< at least this many
+  /// A node of 0.9.0 may host it, which waits for earlier actors only if the actor may describe them.
+  bool waits_by_acl = false;
 };
 
 using profiled_actors = std::map<std::string, profiled_actor>;

@@ -11,7 +11,8 @@ using namespace troupe::topology;
 
 namespace {
 
-constexpr actor_usage stateless{.is_known = true, .has_changelog = false, .has_repartition_topic = false};
+constexpr actor_usage stateless{
+    .is_known = true, .has_changelog = false, .has_repartition_topic = false, .uses_event_time = false};
 
 /// A line for each, with a question mark if it is not certain.
 std::string needs_of(const std::string& name, const profiled_actors& actors, const std::set<std::string>& topics = {}) {
@@ -39,7 +40,7 @@ CAF_TEST(a type that is not known may need its own topics) {
   CAF_CHECK(needs.find("Create on the topic a-repartition") == needs.npos); // the file declares it
 }
 
-CAF_TEST(an actor needs no ACL to wait for others) {
+CAF_TEST(only an actor that waits for others on a node of 0.9.0 may describe them) {
   profiled_actors actors{
       {"source", {{.name = "source", .outputs = {"lines"}}, stateless}},
       {"parser", {{.name = "parser", .inputs = {"lines"}, .outputs = {"prices"}}, stateless}},
@@ -50,6 +51,10 @@ CAF_TEST(an actor needs no ACL to wait for others) {
   CAF_CHECK_EQUAL(needs_of("a", actors), own);
   actors["a"].definition.wait_for_upstream = true;
   CAF_CHECK_EQUAL(needs_of("a", actors), own);
+  actors["a"].waits_by_acl = true;
+  CAF_CHECK_EQUAL(needs_of("a", actors), own
+                                             + "Describe on the group source\nDescribe on the topic source-changelog\n"
+                                               "Describe on the group parser\nDescribe on the topic lines\n");
 }
 
 CAF_TEST(an actor may use all of its own transactional ids and none of another actor) {
