@@ -219,7 +219,7 @@ int request_control(const actor_arguments& arguments, const streams& to, admin_c
                                      + " requested\n");
   auto describe_hold = [&](const auto& actor) { return operations::describe_restore_hold(admin, actor); };
   const auto note = Control == admin_requests::actor_control::pause
-                        ? operations::read_traits(admin, arguments.name).pause_note
+                        ? std::string{operations::read_traits(admin, arguments.name).pause_note}
                         : admin_requests::find_actor(admin, arguments.name).transform(describe_hold).value_or("");
   if (!note.empty())
     to.err << "note: " << note << '\n';
