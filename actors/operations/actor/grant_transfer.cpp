@@ -8,6 +8,8 @@
 
 #include <troupe/security_admin.hpp>
 
+#include <ranges>
+
 namespace troupe::operations {
 
 namespace {
@@ -82,9 +84,19 @@ result<void> copy_grants(admin_client& admin, const std::string& from, const std
   const grant_set existing(listed->begin(), listed->end());
   grant_set missing;
   metadata::owners_by_entry added;
+  const auto is_granted = [&](const metadata::acl_binding& acl) {
+    const auto owners = recorded->find(metadata::declared_entry(acl));
+    return owners != recorded->end() && owners->second.contains(former);
+  };
+  std::set<std::string> principals;
+  for (const auto& acl : existing | std::views::filter(is_granted))
+    principals.insert(acl.principal);
   for (const auto& granted : existing) {
-    const auto owners = recorded->find(metadata::declared_entry(granted));
-    if (owners == recorded->end() || !owners->second.contains(former))
+    // The grant relies on an equal ACL that was added by hand.
+    const auto stands_in = granted.permission == metadata::acl_permission::allow && granted.host == "*"
+                           && principals.contains(granted.principal) && granted.name.starts_with(from)
+                           && !recorded->contains(metadata::declared_entry(granted));
+    if (!is_granted(granted) && !stands_in)
       continue;
     for (const auto& need : *needs) {
       if (!is_counterpart(granted, need.acl, from, to))

@@ -67,7 +67,7 @@ public:
   void add_target_actors(const restore_target& target) {
     std::vector<std::string> held;
     for (const auto& [name, actor] : target.actors) {
-      if (has_stored_namesake(actor))
+      if (stored_version_reads_more(actor))
         retire_letter_topics(name);
       if (is_waiting(target, name))
         plan_.waiting_actors.insert(name);
@@ -123,13 +123,19 @@ private:
            && std::ranges::all_of(actor.outputs, [this](const std::string& name) { return is_arriving(name); });
   }
 
-  /// Whether the backup's actor of that name reads none of its inputs.
-  bool has_stored_namesake(const metadata::actor_definition& actor) const {
-    const auto* configs = stored_.find(actor.name);
-    if (configs == nullptr || actor.inputs.empty())
-      return false;
-    const auto original = metadata::parse_actor(actor.name, *configs);
-    return original && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
+  std::optional<metadata::actor_definition> stored_version(const std::string& actor) const {
+    const auto* configs = stored_.find(actor);
+    auto original = configs != nullptr ? metadata::parse_actor(actor, *configs) : fail(errc::not_found, actor);
+    return original ? std::optional{std::move(*original)} : std::nullopt;
+  }
+
+  bool stored_version_reads_more(const metadata::actor_definition& actor) const {
+    const auto original = stored_version(actor.name);
+    const auto is_read = [&](const std::string& topic) {
+      return std::ranges::contains(actor.inputs, topic) || std::ranges::contains(actor.tables, topic);
+    };
+    return original
+           && !(std::ranges::all_of(original->inputs, is_read) && std::ranges::all_of(original->tables, is_read));
   }
 
   /// The target's actor must neither handle nor delete the letters of its namesake.
@@ -149,8 +155,11 @@ private:
   /// Whether the offsets or the state that are restored under the actor's name are those of a consumer, or of an actor
   /// that has read other topics.
   bool meets_namesake(const metadata::actor_definition& actor, bool brings_state) const {
-    if (stored_.contains(actor.name))
-      return brings_state && has_stored_namesake(actor);
+    if (stored_.contains(actor.name)) {
+      const auto original = stored_version(actor.name);
+      return brings_state && original && !actor.inputs.empty()
+             && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
+    }
     const auto group = plan_.groups.find(actor.name);
     if (group == plan_.groups.end())
       return false;

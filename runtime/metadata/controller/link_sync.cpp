@@ -52,7 +52,10 @@ std::vector<record> namesake_records(const metadata_image& image, const topic& p
   const auto is_read = [&](std::string_view source) {
     return std::ranges::contains(read, source) && has_same_source(source);
   };
-  if (std::ranges::all_of(copied_from(promoted), is_read)
+  // The sources include former inputs. No actor reads NAME-failed, and a replay sends back only an actor's own letters.
+  const auto sources = copied_from(promoted);
+  const auto has_own_letters = role_of_owner(owner) == topic_role::failed && std::ranges::any_of(sources, is_read);
+  if ((has_own_letters || std::ranges::all_of(sources, is_read))
       && std::ranges::any_of(read.empty() ? listed("outputs") : read, has_same_source))
     return {};
   return {topic_config_record{promoted.id, std::string{owner_key}, retired_owner_value(name, *role_of_owner(owner))}};

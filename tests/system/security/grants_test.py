@@ -248,11 +248,22 @@ def an_acl_that_is_added_by_hand_after_an_equal_grant_stays():
 
 
 @cases.case
-def an_actor_that_has_dropped_an_input_keeps_its_topics_through_a_failback():
-    def take_over(target, source, *steps):
-        target.run("link", "create", "dr", "--source", source.address)
-        for step in (*steps, ("status", "dr", "--wait"), ("promote", "dr"), ("delete", "dr", "--yes")):
+def a_rename_keeps_a_right_of_the_grant_that_was_also_added_by_hand():
+    with secured() as broker:
+        broker.run("apply", write(broker, copier()))
+        broker.run("acl", "add", "--user", "app", "--operation", "read", "--group", "copier")
+        broker.run("actor", "wait", "copier")
+        broker.run("actor", "rename", "copier", "cloner")
+        broker.produce("orders", ["one"])
+        expect(lambda: broker.values("copies"), ["one"], "the copy")
+
+
+@cases.case
+def an_actor_that_has_dropped_an_input_keeps_its_letters_through_a_promotion_and_a_failback():
+    def take_over(target):
+        for step in (("status", "dr", "--wait"), ("promote", "dr"), ("delete", "dr", "--yes")):
             target.run("link", *step)
+        check_contains(target.run("actor", "delete", "copier", "--delete-state", "--dry-run").out, "copier-failed")
 
     with secured() as primary, secured() as standby:
         primary.run("apply", write(primary, copier().replace('["orders"]', '["orders", "others"]')))
@@ -260,9 +271,14 @@ def an_actor_that_has_dropped_an_input_keeps_its_topics_through_a_failback():
         primary.run("actor", "adopt", "copier", "copier-failed", "--yes")
         primary.run("apply", write(primary, copier()))
         primary.run("actor", "pause", "copier")
-        take_over(standby, primary)
-        take_over(primary, standby, ("failback", "dr", "--yes"))
-        check_contains(primary.run("actor", "delete", "copier", "--delete-state", "--dry-run").out, "copier-failed")
+        (standby.folder / "early.toml").write_text(
+            'link = [{name = "dr", source = "' + primary.address + '"}]\n' + copier(more="")
+        )
+        standby.run("apply", standby.folder / "early.toml", "--yes")
+        take_over(standby)
+        primary.run("link", "create", "dr", "--source", standby.address)
+        primary.run("link", "failback", "dr", "--yes")
+        take_over(primary)
 
 
 @cases.case

@@ -133,8 +133,8 @@ def a_namesake_with_other_inputs_gets_no_restored_letters():
     def define(brokers, source):
         file = brokers.folder / "import.toml"
         file.write_text(
-            f'topic = [{{name = "{source}"}}, {{name = "{source}-out"}}]\n'
-            f'actor = [{{name = "import", type = "copy", inputs = ["{source}"], outputs = ["{source}-out"]}}]\n'
+            f'topic = [{{name = "{source}"}}, {{name = "{source}-out"}}, {{name = "shared"}}]\n'
+            f'actor = [{{name = "import", type = "copy", inputs = ["{source}", "shared"], outputs = ["{source}-out"]}}]\n'
         )
         brokers.members[0].run("apply", file)
 
