@@ -54,7 +54,8 @@ result<std::optional<std::string>> row_loss_by_growth(admin_client& admin, const
     for (const auto& [name, actor] : actors)
       if (const auto known = known_traits(actor, workers))
         traits[name] = *known;
-    return topology::discards_of(topology::growth_transition{topic, actors, traits});
+    const auto exists = [&](const std::string& name) { return admin.describe_topic(name).has_value(); };
+    return topology::discards_of(topology::growth_transition{topic, actors, traits, exists});
   });
 }
 

@@ -21,9 +21,7 @@ topic_names inputs_only_of(const metadata::actor_definition& actor, const metada
   return topics;
 }
 
-bool overlap(const std::set<std::string>& a, const std::set<std::string>& b) {
-  return std::ranges::any_of(a, [&](const std::string& one) { return b.contains(one); });
-}
+bool overlap(const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); }
 
 std::string drain_advice(const std::string& actor) {
   return std::format("stop the producers, run `troupe actor wait {}`, and let the delays, timers and windows of the "
@@ -53,6 +51,8 @@ public:
     for (const auto& topic : before == nullptr ? topic_names{} : inputs_only_of(*before, &after))
       if (auto checked = mark_backlog(*before, topic, what); !checked)
         return checked;
+    if (before != nullptr)
+      mark_taken_outputs(*before, after, what);
     const auto gained = inputs_only_of(after, before);
     const auto is_new_source = before == nullptr && after.inputs.empty();
     if (gained.empty() && !is_new_source)
@@ -61,12 +61,12 @@ public:
     for (const auto& [name, former] : actual_.actors) {
       if (&former != before && !overlap(topology::destinations_of(name, actual_.actors), destinations))
         continue;
-      if (is_new_source && next_versions_.at(name) == nullptr && former.inputs.empty() && former.type == after.type)
+      if (is_new_source && !keeps_its_work(former) && former.inputs.empty() && former.type == after.type)
         what.discard(std::format("it reads again whatever actor {} has read too; renamed_from continues where that "
                                  "one has stopped",
                                  name));
       const auto repeated = abandoned_inputs(former, destinations).and_then([&](const topic_names& lost) {
-        return find_common_origin(lost, gained);
+        return find_common_origin(former, lost, gained);
       });
       if (!repeated)
         return std::unexpected{repeated.error()};
@@ -84,6 +84,29 @@ private:
     return found == actual_.actors.end() ? nullptr : &found->second;
   }
 
+  /// With other options, it may leave some of its records to another actor.
+  bool keeps_its_work(const metadata::actor_definition& stored) const {
+    const auto* next = next_versions_.at(stored.name);
+    const auto stated = next == nullptr ? desired_.stated_actors.end() : desired_.stated_actors.find(next->name);
+    return next != nullptr && next->type == stored.type
+           && (next->options == stored.options
+               || (stated != desired_.stated_actors.end() && stated->second.options == stored.options));
+  }
+
+  /// The two actors need not be equally far.
+  void mark_taken_outputs(const metadata::actor_definition& before, const metadata::actor_definition& after,
+                          topology::change& what) const {
+    for (const auto& topic : after.outputs)
+      for (const auto& [name, former] : actual_.actors)
+        if (const auto* next = next_versions_.at(name);
+            !std::ranges::contains(before.outputs, topic) && std::ranges::contains(former.outputs, topic)
+            && (next == nullptr || !std::ranges::contains(next->outputs, topic)))
+          what.discard(std::format("it takes topic {} over from actor {}, so that misses or repeats what only one of "
+                                   "them has sent; first stop the producers, run `troupe actor wait` for both, and let "
+                                   "their delays, timers and windows end",
+                                   topic, name));
+  }
+
   /// The present and former inputs whose records this actor will no longer take to all of these destinations.
   result<topic_names> abandoned_inputs(const metadata::actor_definition& actor,
                                        const std::set<std::string>& destinations) {
@@ -96,7 +119,7 @@ private:
     const auto is_given_up = [&](const std::string& output) {
       return destinations.contains("topic " + output) && !std::ranges::contains(next->outputs, output);
     };
-    const auto keeps_outputs = next != nullptr && std::ranges::none_of(actor.outputs, is_given_up);
+    const auto keeps_outputs = keeps_its_work(actor) && std::ranges::none_of(actor.outputs, is_given_up);
     std::erase_if(*topics, [&](const std::string& topic) {
       const auto is_own = [&](metadata::topic_role role) { return topic == metadata::owned_topic(actor.name, role); };
       return (keeps_outputs && std::ranges::contains(next->inputs, topic)) || topic == actor.dead_letter_topic
@@ -130,8 +153,14 @@ private:
   }
 
   /// From which both a lost input that has had records and a gained one get theirs.
-  result<std::optional<std::string>> find_common_origin(const topic_names& lost, const topic_names& gained) {
-    const auto origins = topology::origins_of(gained, writers_);
+  result<std::optional<std::string>> find_common_origin(const metadata::actor_definition& former,
+                                                        const topic_names& lost, const topic_names& gained) {
+    if (lost.empty())
+      return std::nullopt;
+    auto writers = writers_;
+    if (const auto* next = next_versions_.at(former.name)) // it continues at its offsets, so it repeats nothing itself
+      writers.erase(next->name);
+    const auto origins = topology::origins_of(gained, writers);
     for (const auto& topic : lost) {
       const auto handled = topology::origins_of({topic}, actual_.actors);
       const auto common = std::ranges::find_first_of(handled, origins);
@@ -190,7 +219,44 @@ private:
   std::map<std::string, const metadata::actor_definition*> next_versions_;
 };
 
+/// Whether one of them writes a topic that the other reads or writes.
+bool are_connected(const metadata::actor_definition& a, const metadata::actor_definition& b) {
+  return overlap(a.outputs, b.outputs) || overlap(a.outputs, b.inputs) || overlap(a.inputs, b.outputs);
+}
+
 } // namespace
+
+void hold_partial_edits(const topology::desired_state& desired, const topology::cluster_state& actual,
+                        topology::plan_scope scope, topology::plan& planned) {
+  std::vector<std::string> left_out;
+  std::map<std::string, topology::change*> steps;
+  for (auto& [what, how] : planned.changes) {
+    if (!std::holds_alternative<topology::configure_actor>(how) || !desired.actors.contains(what.name))
+      continue;
+    if (what.discards_data)
+      left_out.push_back(what.name);
+    else
+      steps[what.name] = &what;
+  }
+  for (const auto& [name, stored] : actual.actors)
+    if (const auto next = desired.actors.find(name);
+        scope == topology::plan_scope::missing && next != desired.actors.end()
+        && (next->second.inputs != stored.inputs || next->second.outputs != stored.outputs))
+      left_out.push_back(name);
+  while (!left_out.empty()) {
+    const auto other = std::move(left_out.back());
+    left_out.pop_back();
+    std::erase_if(steps, [&](const auto& step) {
+      const auto& actor = desired.actors.at(step.first);
+      if (!are_connected(actor, desired.actors.at(other))
+          && !(actual.actors.contains(other) && are_connected(actor, actual.actors.at(other))))
+        return false;
+      step.second->discard("it depends on the change of actor " + other);
+      left_out.push_back(step.first);
+      return true;
+    });
+  }
+}
 
 result<void> review_changed_inputs(admin_client& admin, const topology::desired_state& desired,
                                    const topology::cluster_state& actual, topology::plan& planned) {

@@ -297,6 +297,8 @@ std::string pause_advice(admin_client& admin, const std::string& actor) {
 result<void> review_actor_changes(const planning& plan, topology::plan_scope scope,
                                   const topology::cluster_state& actual, topology::plan& planned,
                                   reconciliation& made) {
+  if (scope == topology::plan_scope::missing)
+    hold_partial_edits(plan.desired, actual, scope, planned);
   if (scope != topology::plan_scope::additive && scope != topology::plan_scope::everything)
     return {}; // no existing actor changes
   auto review = review_actor_acls(plan, made.steps);
@@ -310,8 +312,10 @@ result<void> review_actor_changes(const planning& plan, topology::plan_scope sco
     return checked;
   if (auto checked = review_changed_inputs(plan.admin, plan.desired, actual, planned); !checked)
     return checked;
-  if (scope != topology::plan_scope::everything)
+  if (scope != topology::plan_scope::everything) {
+    hold_partial_edits(plan.desired, actual, scope, planned);
     return {};
+  }
   config::append(made.warnings, std::move(review->notes));
   const auto is_resumed = [&](const metadata::actor_definition& actor) {
     const auto moves_it = [&](const auto& one) {

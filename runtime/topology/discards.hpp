@@ -5,6 +5,7 @@
 
 #include <troupe/handler_traits.hpp>
 
+#include <functional>
 #include <optional>
 
 namespace troupe::topology {
@@ -45,10 +46,11 @@ struct growth_transition {
   const std::string& topic;
   const std::map<std::string, metadata::actor_definition>& actors;
   const actor_traits& traits;
+  std::function<bool(const std::string& topic)> exists;
 };
 
 /// A message with its remedy, if an actor that no rescale keeps in order passes the topic's records on, or keeps them
-/// as rows. An actor of an unknown type may do either.
+/// as rows. An actor of an unknown type counts if it has no changelog.
 std::optional<std::string> discards_of(const growth_transition& change);
 
 struct actor_version {

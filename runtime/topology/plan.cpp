@@ -201,8 +201,9 @@ private:
           && !(rescales(actor, traits_of(actual_.traits, reader)) && is_declared(reader)))
         what.discard("keys move to other instances of actor " + reader + ", but their state does not"
                      + rescale_advice(reader));
-    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits}).or_else([&] {
-          return discards_of(growth_transition{name, desired_.actors, desired_.traits});
+    const auto exists = [this](const std::string& topic) { return actual_.topics.contains(topic); };
+    if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits, exists}).or_else([&] {
+          return discards_of(growth_transition{name, desired_.actors, desired_.traits, exists});
         }))
       what.discard(std::move(*loss));
     for (const auto& [reader, actor] : desired_.actors)

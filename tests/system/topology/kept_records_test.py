@@ -1,6 +1,7 @@
 """With default settings, no record is lost, left out of a window or applied twice without a letter or a question."""
 
 import json
+import pathlib
 import time
 
 import console_api
@@ -371,6 +372,45 @@ def an_output_moves_to_a_new_stage_only_after_a_confirmation(broker):
     broker.run("actor", "wait", "handed-a")
     moved = pipeline(broker, "handed", first, stage("b", "mid", "out"))
     check_contains(refused_plan(broker, moved), "topic handed-in that actor handed-a has already")
+
+
+@cases.case
+def an_appended_stage_needs_no_confirmation_but_a_split_and_a_swap_do(broker):
+    broker.run("apply", pipeline(broker, "grown", stage("a", "in", "out")))
+    broker.produce("grown-in", ["1"])
+    broker.run("actor", "wait", "grown-a")
+    halves = stage("a", "in", "out", 'options.filter = "1"'), stage("c", "in", "out", 'options.filter = "2"')
+    check_contains(refused_plan(broker, pipeline(broker, "grown", *halves)), "that actor grown-a has already")
+    broker.run("apply", pipeline(broker, "grown", stage("a", "in", "mid"), stage("b", "mid", "out")))
+    swapped = pipeline(broker, "grown", stage("a", "in", "out"), stage("b", "mid", "other"))
+    check_contains(refused_plan(broker, swapped), "takes topic grown-out over from actor grown-b")
+
+
+@cases.case
+def a_starting_node_applies_no_half_of_an_edit(_):
+    folder = pathlib.Path(process.workdir("halves"))
+    port = process.free_port()
+    settings = {"listen": f"127.0.0.1:{port}", "admin_listener": "off"} | console_api.SMALL_INTERNAL_TOPICS
+    first = stage("a", "in", "out")
+    versions = (
+        (first.replace('["@-in"]', '["@-in", "@-other"]'), "actor half-a: created"),
+        (
+            first + stage("b", "other", "out"),
+            "actor half-b: not applied",
+        ),
+    )
+    for number, (actors, message) in enumerate(versions):
+        file = folder / "cluster.toml"
+        topics = 'topic = [{name = "@-in"}, {name = "@-other"}, {name = "@-out"}]\n'
+        defaults = "".join(f"{key} = {json.dumps(value)}\n" for key, value in settings.items())
+        file.write_text((topics + actors).replace("@", "half") + "[[node]]\n" + defaults)
+        log = folder / f"{number}.log"
+        started = process.launch([node.BINARY, "node", "--config", file, "--data", folder / "data"], log)
+        try:
+            expect(lambda log=log, message=message: message in log.read_text(), True, message, 60)
+        finally:
+            started.terminate()
+            started.wait(60)
 
 
 @cases.case
