@@ -4,6 +4,7 @@
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/admin_client/share_failures.hpp"
 #include "actors/operations/actor/actor_replay.hpp"
+#include "actors/operations/actor/owned_topics.hpp"
 #include "actors/operations/actor_traits.hpp"
 #include "actors/operations/cluster_view.hpp"
 #include "actors/operations/expiring_input.hpp"
@@ -221,6 +222,22 @@ void check_unread_input(admin_client& client, cluster_status& status) {
   }
 }
 
+/// A promotion or a restore retires the topic if it cannot tell that it is this actor's.
+void check_retired_replays(admin_client& client, cluster_status& status) {
+  constexpr auto role = metadata::topic_role::replay;
+  const auto actors = admin_requests::list_actors(client).value_or(admin_requests::actors_by_name{});
+  if (actors.empty())
+    return;
+  for (const auto& topic : client.list_topics().value_or(std::vector<admin_client::topic_info>{})) {
+    const auto name = topic.name.substr(0, topic.name.rfind('-'));
+    if (actors.contains(name) && topic.name == metadata::owned_topic(name, role)
+        && is_retired_topic(client, name, role).value_or(false))
+      status.warnings.push_back(std::format("actor {0} does not get the replays in topic '{1}', which has come from "
+                                            "another cluster; if they are its own, run `troupe actor adopt {0} {1}`",
+                                            name, topic.name));
+  }
+}
+
 void check_unfinished_jobs(admin_client& client, const std::string& group, cluster_status& status) {
   admin_client::topic_offsets behind;
   for (const auto& [topic, partitions] : client.share_offsets(group).value_or(admin_client::share_positions{}))
@@ -304,7 +321,7 @@ result<cluster_status> read_cluster_status(admin_client& client, const status_op
   for (auto check : {check_tiers, check_links, check_balancer})
     if (!options.is_cancelled())
       check(impatient, status);
-  for (auto check : {check_dead_letters, check_unread_input, check_queues})
+  for (auto check : {check_dead_letters, check_unread_input, check_retired_replays, check_queues})
     if (!options.is_cancelled() && status.leaderless.count == 0 && status.controller >= 0)
       check(impatient, status);
   if (!options.is_cancelled())

@@ -1,8 +1,10 @@
 #include "actors/operations/restore/actor_planning.hpp"
 
 #include "actors/operations/restore/topic_planning.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
+#include "runtime/metadata/configs/failed_jobs_topic.hpp"
+#include "runtime/metadata/namesakes.hpp"
 #include "runtime/metadata/restore_holds.hpp"
-#include "runtime/metadata/topic_owner.hpp"
 #include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
 
@@ -67,8 +69,8 @@ public:
   void add_target_actors(const restore_target& target) {
     std::vector<std::string> held;
     for (const auto& [name, actor] : target.actors) {
-      if (stored_version_reads_more(actor))
-        retire_letter_topics(name);
+      if (has_other_stored_version(actor))
+        retire_letter_topics(actor);
       if (is_waiting(target, name))
         plan_.waiting_actors.insert(name);
       if (!uses_arriving_topic(actor, plan_) && !plan_.waiting_actors.contains(name))
@@ -129,22 +131,26 @@ private:
     return original ? std::optional{std::move(*original)} : std::nullopt;
   }
 
-  bool stored_version_reads_more(const metadata::actor_definition& actor) const {
+  bool has_other_stored_version(const metadata::actor_definition& actor) const {
+    const auto role_of = [](const auto& one) { return std::tie(one.type, one.inputs, one.tables, one.outputs); };
     const auto original = stored_version(actor.name);
-    const auto is_read = [&](const std::string& topic) {
-      return std::ranges::contains(actor.inputs, topic) || std::ranges::contains(actor.tables, topic);
-    };
-    return original
-           && !(std::ranges::all_of(original->inputs, is_read) && std::ranges::all_of(original->tables, is_read));
+    return original && role_of(*original) != role_of(actor);
   }
 
   /// The target's actor must neither handle nor delete the letters of its namesake.
-  void retire_letter_topics(const std::string& actor) {
+  void retire_letter_topics(const metadata::actor_definition& own) {
+    const auto& actor = own.name;
+    const auto is_read = [&](std::string_view topic) {
+      return std::ranges::contains(own.inputs, topic) || std::ranges::contains(own.tables, topic);
+    };
     for (auto& topic : plan_.topics)
       for (const auto role : {metadata::topic_role::replay, metadata::topic_role::failed}) {
         const auto owner = topic.configs.find(metadata::owner_key);
         if (topic.action != topic_action::create || topic.name != metadata::owned_topic(actor, role)
             || owner == topic.configs.end())
+          continue;
+        const auto sources = metadata::split_list(metadata::value_or_empty(topic.configs, metadata::copied_from_key));
+        if (metadata::may_own_copies(role, sources, is_read))
           continue;
         owner->second = metadata::retired_owner_value(actor, role);
         plan_.notes.push_back("topic '" + topic.name + "' comes back without an owner, because this cluster's actor '"

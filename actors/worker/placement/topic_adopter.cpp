@@ -4,6 +4,7 @@
 #include "actors/worker/any_thread/actor_request.hpp"
 #include "actors/worker/any_thread/input_progress.hpp"
 #include "runtime/metadata/commands.hpp"
+#include "runtime/metadata/configs/config_value.hpp"
 #include "runtime/wire/alter_configs.hpp"
 
 #include <spdlog/spdlog.h>
@@ -16,6 +17,16 @@ namespace {
 constexpr std::chrono::milliseconds first_adoption_delay{250};
 constexpr std::chrono::milliseconds adoption_delay_max{60'000};
 constexpr client::request_options owner_request{.timeout_ms = 5'000};
+
+/// A promotion retires the topics of an actor whose former inputs this cluster's actor does not read. That is the same
+/// actor all the same if it has taken over the promoted state.
+bool follows_promoted_state(const metadata::metadata_image& image, const std::string& actor, const role_topic& topic,
+                            const client::offset_map& commits) {
+  const auto changelog = find_role_topic(image, actor, metadata::topic_role::changelog);
+  const auto owner = metadata::value_or_empty(image.find_topic(topic.id)->configs, metadata::owner_key);
+  return topic.source_id && owner == metadata::retired_owner_value(actor, topic.role) && changelog
+         && changelog->source_id && commits_refer_to(commits, *changelog);
+}
 
 } // namespace
 
@@ -88,14 +99,16 @@ std::vector<role_topic> topic_adopter::unowned_topics(const std::string& actor,
 void topic_adopter::adopt(const std::string& actor, const std::vector<role_topic>& topics) {
   if (!cluster_)
     cluster_ = connect_();
-  list_commits(self_, *cluster_, actor, true,
-               [this, actor, topics, cluster = cluster_](const result<client::offset_map>& commits) {
-                 for (const auto& topic : topics) {
-                   const auto is_unchanged = image_->find_topic(topic.id) != nullptr;
-                   if (commits && is_unchanged && commits_refer_to(*commits, topic))
-                     record_owner(self_, cluster, actor, topic.role, [](bool) {}); // the next sweep tries again
-                 }
-               });
+  list_commits(
+      self_, *cluster_, actor, true,
+      [this, actor, topics, cluster = cluster_](const result<client::offset_map>& commits) {
+        for (const auto& topic : topics) {
+          const auto is_unchanged = image_->find_topic(topic.id) != nullptr;
+          if (commits && is_unchanged
+              && (commits_refer_to(*commits, topic) || follows_promoted_state(*image_, actor, topic, *commits)))
+            record_owner(self_, cluster, actor, topic.role, [](bool) {}); // the next sweep tries again
+        }
+      });
 }
 
 } // namespace troupe::worker

@@ -7,6 +7,7 @@
 #include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/declarations.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/namesakes.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_owner.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -52,10 +53,7 @@ std::vector<record> namesake_records(const metadata_image& image, const topic& p
   const auto is_read = [&](std::string_view source) {
     return std::ranges::contains(read, source) && has_same_source(source);
   };
-  // The sources include former inputs. No actor reads NAME-failed, and a replay sends back only an actor's own letters.
-  const auto sources = copied_from(promoted);
-  const auto has_own_letters = role_of_owner(owner) == topic_role::failed && std::ranges::any_of(sources, is_read);
-  if ((has_own_letters || std::ranges::all_of(sources, is_read))
+  if (may_own_copies(*role_of_owner(owner), copied_from(promoted), is_read)
       && std::ranges::any_of(read.empty() ? listed("outputs") : read, has_same_source))
     return {};
   return {topic_config_record{promoted.id, std::string{owner_key}, retired_owner_value(name, *role_of_owner(owner))}};

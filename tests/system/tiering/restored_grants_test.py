@@ -130,11 +130,11 @@ def a_restore_gives_no_owner_to_a_user_or_quota_made_by_hand():
 
 @cases.case
 def a_namesake_with_other_inputs_gets_no_restored_letters():
-    def define(brokers, source):
+    def define(brokers, source, second="shared"):
         file = brokers.folder / "import.toml"
         file.write_text(
-            f'topic = [{{name = "{source}"}}, {{name = "{source}-out"}}, {{name = "shared"}}]\n'
-            f'actor = [{{name = "import", type = "copy", inputs = ["{source}", "shared"], outputs = ["{source}-out"]}}]\n'
+            f'topic = [{{name = "{source}"}}, {{name = "{source}-out"}}, {{name = "{second}"}}]\n'
+            f'actor = [{{name = "import", type = "copy", inputs = ["{source}", "{second}"], outputs = ["{source}-out"]}}]\n'
         )
         brokers.members[0].run("apply", file)
 
@@ -145,11 +145,14 @@ def a_namesake_with_other_inputs_gets_no_restored_letters():
             source.produce_numbers(source.add_topic(f"import-{role}"), [7])
             source.run("actor", "adopt", "import", f"import-{role}", "--yes")
         source.await_backup("import-replay", "import-failed")
-    with StoreCluster(store) as target:
-        define(target, "public")
-        target.restore()
-        target.run("actor", "delete", "import", "--delete-state", "--yes")
-        check_contains(target.run("topic", "list").out, "import-replay", "import-failed")
+        cluster = source.cluster_id()
+    for second, kept in ("own", ["import-failed", "import-replay"]), ("shared", ["import-replay"]):
+        with StoreCluster(store) as target:
+            define(target, "public", second)
+            target.restore(f"--cluster={cluster}")
+            target.run("actor", "delete", "import", "--delete-state", "--yes")
+            left = [name for name in target.run("topic", "list").out.split() if name.startswith("import-")]
+            check_equal(sorted(left), kept, f"the backup's topics beside a namesake that reads {second}")
 
 
 if __name__ == "__main__":

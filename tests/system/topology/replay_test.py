@@ -376,15 +376,17 @@ def a_command_that_runs_again_ends_its_own_pause_and_not_that_of_a_user(broker):
 
 
 @cases.case
-def more_partitions_before_a_delay_discard_nothing(broker):
+def more_partitions_before_a_delay_need_a_confirmation_but_no_rescale(broker):
     file = broker.folder / "later.toml"
     actor = '[[actor]]\nname = "later"\ntype = "delay"\ninputs = ["soon"]\noutputs = ["due"]\noptions.after = "1h"'
     for partitions in (1, 2):
         file.write_text(f'topic = [{{name = "soon", partitions = {partitions}}}, {{name = "due"}}]\n{actor}')
-        broker.run("apply", file, deadline_s=90)
+        broker.run("apply", file, "--yes", deadline_s=90)
         broker.produce("soon", ["{}"], "--partition", partitions - 1)
         broker.run("actor", "wait", "later", deadline_s=90)
-    check("rescale" not in broker.run("topic", "alter", "soon", "--partitions", 3).text, "no rescale is advised")
+    refusal = broker.refused("topic", "alter", "soon", "--partitions", 3)
+    check_contains(refusal, "actor later can write the records of a key out of order")
+    check("rescale" not in refusal, "no rescale is advised")
 
 
 def store_pause(broker, actor, value):
@@ -552,8 +554,25 @@ def an_actor_gets_no_replays_of_its_namesake_in_the_source_of_a_link(source):
         broker.produce("mirrored-in", ["{}"])
         broker.run("actor", "wait", "mirrored", deadline_s=90)
         check_equal(committed(broker, "mirrored-out"), ["mirrored-in"] * 2, "the outputs after the promotion")
+        check_contains(broker.run("status", "--admin", "none", code=None).text, "adopt mirrored mirrored-replay")
         broker.run("actor", "delete", "mirrored", "--delete-state", "--yes")
         check_equal(len(committed(broker, "mirrored-replay")), len(KEYS), "the replays of the other cluster's actor")
+
+
+@cases.case
+def an_actor_that_has_dropped_an_input_gets_its_waiting_replays_after_a_promotion(source):
+    source.create_topic("former")
+    make_letters(source, "moving", COUNTING, 'tables = ["former"]')
+    deploy(source, "moving", COUNTING, "", is_broken=False)
+    source.run("actor", "pause", "moving")
+    source.run("actor", "replay", "moving")
+    own = {"allow_scripts": "true", "admin_listener": "off", "group_initial_rebalance_delay_ms": 0}
+    with node.Node(process.workdir("standby"), settings=own | console_api.SMALL_INTERNAL_TOPICS) as broker:
+        broker.run("link", "create", "dr", "--source", source.address, "--topics", "moving-.*", "--groups", "moving")
+        broker.run("link", "status", "dr", "--wait")
+        deploy(broker, "moving", COUNTING, "", is_broken=False)
+        broker.run("link", "promote", "dr")
+        expect(lambda: len(committed(broker, "moving-out")), 2 * len(KEYS), "the outputs")
 
 
 if __name__ == "__main__":
