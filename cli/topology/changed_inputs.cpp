@@ -14,14 +14,31 @@ namespace {
 
 using topic_names = std::vector<std::string>;
 
-topic_names inputs_only_of(const metadata::actor_definition& actor, const metadata::actor_definition* other) {
-  auto topics = actor.inputs;
-  if (other != nullptr)
-    std::erase_if(topics, [&](const std::string& topic) { return std::ranges::contains(other->inputs, topic); });
+using actor_map = std::map<std::string, metadata::actor_definition>;
+
+topic_names without(topic_names topics, const topic_names& others) {
+  std::erase_if(topics, [&](const std::string& topic) { return std::ranges::contains(others, topic); });
   return topics;
 }
 
+actor_map planned_actors(const topology::desired_state& desired, const topology::cluster_state& actual) {
+  auto all = desired.actors;
+  all.insert(actual.actors.begin(), actual.actors.end());
+  return all;
+}
+
+/// With another type or other options, an actor may leave some of its records to another one.
+bool does_same_work(const metadata::actor_definition& stored, const metadata::actor_definition& next,
+                    const topology::desired_state& desired) {
+  const auto stated = desired.stated_actors.find(next.name);
+  return next.type == stored.type
+         && (next.options == stored.options
+             || (stated != desired.stated_actors.end() && stated->second.options == stored.options));
+}
+
 bool overlap(const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); }
+
+constexpr std::string_view successor_advice = "one new actor can continue where that has stopped, with renamed_from";
 
 std::string drain_advice(const std::string& actor) {
   return std::format("stop the producers, run `troupe actor wait {}`, and let the delays, timers and windows of the "
@@ -32,8 +49,8 @@ std::string drain_advice(const std::string& actor) {
 class input_review {
 public:
   input_review(admin_client& admin, const topology::desired_state& desired, const topology::cluster_state& actual)
-      : admin_(admin), desired_(desired), actual_(actual), planned_(desired.actors), writers_(desired.actors) {
-    planned_.insert(actual.actors.begin(), actual.actors.end());
+      : admin_(admin), desired_(desired), actual_(actual), planned_(planned_actors(desired, actual)),
+        writers_(desired.actors) {
     for (const auto& [name, stored] : actual.actors) {
       next_versions_[name] = desired.dropped_actors.contains(name) ? nullptr : &stored;
       writers_["stored " + name] = stored;
@@ -48,31 +65,32 @@ public:
     const auto* before = stored_version_of(what.name);
     if (before == nullptr && what.discards_data) // the planner has found its former name
       return {};
-    for (const auto& topic : before == nullptr ? topic_names{} : inputs_only_of(*before, &after))
+    for (const auto& topic : before == nullptr ? topic_names{} : without(before->inputs, after.inputs))
       if (auto checked = mark_backlog(*before, topic, what); !checked)
         return checked;
-    if (before != nullptr)
-      mark_taken_outputs(*before, after, what);
-    const auto gained = inputs_only_of(after, before);
+    const auto gained = before == nullptr ? after.inputs : without(after.inputs, before->inputs);
+    // A new output gets the actor's backlog, which another actor may already have sent there.
+    const auto gains_output = before != nullptr && !without(after.outputs, before->outputs).empty();
     const auto is_new_source = before == nullptr && after.inputs.empty();
-    if (gained.empty() && !is_new_source)
+    if (gained.empty() && !gains_output && !is_new_source)
       return {};
     const auto destinations = topology::destinations_of(after.name, planned_);
     for (const auto& [name, former] : actual_.actors) {
       if (&former != before && !overlap(topology::destinations_of(name, actual_.actors), destinations))
         continue;
       if (is_new_source && !keeps_its_work(former) && former.inputs.empty() && former.type == after.type)
-        what.discard(std::format("it reads again whatever actor {} has read too; renamed_from continues where that "
-                                 "one has stopped",
-                                 name));
+        what.discard(std::format("it reads again whatever actor {} has read too{}", name,
+                                 next_versions_.at(name) == nullptr ? "; " + std::string{successor_advice} : ""));
       const auto repeated = abandoned_inputs(former, destinations).and_then([&](const topic_names& lost) {
-        return find_common_origin(former, lost, gained);
+        return find_common_origin(former, lost, gains_output && &former != before ? after.inputs : gained);
       });
       if (!repeated)
         return std::unexpected{repeated.error()};
       if (*repeated)
         what.discard(std::format("it may get records of {} that actor {} has already handled; {}", **repeated, name,
-                                 remedy_for(after, name)));
+                                 gained.empty()
+                                     ? "first " + drain_advice(after.name + "` and `troupe actor wait " + name)
+                                     : remedy_for(after, name)));
     }
     return {};
   }
@@ -84,27 +102,19 @@ private:
     return found == actual_.actors.end() ? nullptr : &found->second;
   }
 
-  /// With other options, it may leave some of its records to another actor.
   bool keeps_its_work(const metadata::actor_definition& stored) const {
     const auto* next = next_versions_.at(stored.name);
-    const auto stated = next == nullptr ? desired_.stated_actors.end() : desired_.stated_actors.find(next->name);
-    return next != nullptr && next->type == stored.type
-           && (next->options == stored.options
-               || (stated != desired_.stated_actors.end() && stated->second.options == stored.options));
+    return next != nullptr && does_same_work(stored, *next, desired_);
   }
 
-  /// The two actors need not be equally far.
-  void mark_taken_outputs(const metadata::actor_definition& before, const metadata::actor_definition& after,
-                          topology::change& what) const {
-    for (const auto& topic : after.outputs)
-      for (const auto& [name, former] : actual_.actors)
-        if (const auto* next = next_versions_.at(name);
-            !std::ranges::contains(before.outputs, topic) && std::ranges::contains(former.outputs, topic)
-            && (next == nullptr || !std::ranges::contains(next->outputs, topic)))
-          what.discard(std::format("it takes topic {} over from actor {}, so that misses or repeats what only one of "
-                                   "them has sent; first stop the producers, run `troupe actor wait` for both, and let "
-                                   "their delays, timers and windows end",
-                                   topic, name));
+  /// Whether an output that the actor loses has led to one of these destinations.
+  bool gives_up_way(const metadata::actor_definition& stored, const std::set<std::string>& destinations) const {
+    const auto lost = without(stored.outputs, next_versions_.at(stored.name)->outputs);
+    if (lost.empty())
+      return false;
+    auto actors = actual_.actors;
+    actors.at(stored.name).outputs = lost;
+    return overlap(topology::destinations_of(stored.name, actors), destinations);
   }
 
   /// The present and former inputs whose records this actor will no longer take to all of these destinations.
@@ -116,10 +126,7 @@ private:
     if (!topics)
       return topics;
     const auto* next = next_versions_.at(actor.name);
-    const auto is_given_up = [&](const std::string& output) {
-      return destinations.contains("topic " + output) && !std::ranges::contains(next->outputs, output);
-    };
-    const auto keeps_outputs = keeps_its_work(actor) && std::ranges::none_of(actor.outputs, is_given_up);
+    const auto keeps_outputs = keeps_its_work(actor) && !gives_up_way(actor, destinations);
     std::erase_if(*topics, [&](const std::string& topic) {
       const auto is_own = [&](metadata::topic_role role) { return topic == metadata::owned_topic(actor.name, role); };
       return (keeps_outputs && std::ranges::contains(next->inputs, topic)) || topic == actor.dead_letter_topic
@@ -131,8 +138,10 @@ private:
   /// How the actor can continue where `former` has stopped.
   std::string remedy_for(const metadata::actor_definition& actor, const std::string& former) const {
     const auto* stored = stored_version_of(actor.name);
-    if (stored == nullptr && next_versions_.at(former) == nullptr && actual_.actors.at(former).inputs == actor.inputs)
-      return actor.is_queue() ? "keep the name " + former : "renamed_from continues at its offsets";
+    const auto& earlier = actual_.actors.at(former);
+    if (stored == nullptr && next_versions_.at(former) == nullptr && earlier.inputs == actor.inputs
+        && earlier.mode == actor.mode)
+      return actor.is_queue() ? "keep the name " + former : std::string{successor_advice};
     return std::format(
         "to continue where that has stopped: {}. Then {}, and apply. Once the earlier records have all "
         "reached the new input, run `troupe group reset-offsets {} -t NEW_INPUT --to end`, and resume it",
@@ -213,16 +222,11 @@ private:
   admin_client& admin_;
   const topology::desired_state& desired_;
   const topology::cluster_state& actual_;
-  std::map<std::string, metadata::actor_definition> planned_;
-  std::map<std::string, metadata::actor_definition> writers_; ///< both versions of each, because it may have a backlog
+  actor_map planned_;
+  actor_map writers_; ///< both versions of each, because it may have a backlog
   /// By the name of a stored actor. Null for one that the file drops.
   std::map<std::string, const metadata::actor_definition*> next_versions_;
 };
-
-/// Whether one of them writes a topic that the other reads or writes.
-bool are_connected(const metadata::actor_definition& a, const metadata::actor_definition& b) {
-  return overlap(a.outputs, b.outputs) || overlap(a.outputs, b.inputs) || overlap(a.inputs, b.outputs);
-}
 
 } // namespace
 
@@ -241,15 +245,22 @@ void hold_partial_edits(const topology::desired_state& desired, const topology::
   for (const auto& [name, stored] : actual.actors)
     if (const auto next = desired.actors.find(name);
         scope == topology::plan_scope::missing && next != desired.actors.end()
-        && (next->second.inputs != stored.inputs || next->second.outputs != stored.outputs))
+        && (next->second.inputs != stored.inputs || next->second.outputs != stored.outputs
+            || !does_same_work(stored, next->second, desired)))
       left_out.push_back(name);
-  while (!left_out.empty()) {
+  const auto planned_versions = planned_actors(desired, actual);
+  const auto reach_of = [&](const std::string& name) {
+    auto reached = topology::destinations_of(name, planned_versions);
+    if (actual.actors.contains(name))
+      reached.merge(topology::destinations_of(name, actual.actors));
+    return reached;
+  };
+  while (!left_out.empty() && !steps.empty()) {
     const auto other = std::move(left_out.back());
     left_out.pop_back();
+    const auto reached = reach_of(other);
     std::erase_if(steps, [&](const auto& step) {
-      const auto& actor = desired.actors.at(step.first);
-      if (!are_connected(actor, desired.actors.at(other))
-          && !(actual.actors.contains(other) && are_connected(actor, actual.actors.at(other))))
+      if (!overlap(reach_of(step.first), reached))
         return false;
       step.second->discard("it depends on the change of actor " + other);
       left_out.push_back(step.first);

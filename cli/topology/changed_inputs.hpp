@@ -9,7 +9,7 @@ namespace troupe::command {
 
 /// Marks an actor that loses an input in which records wait, or to which an actor writes. Also marks one that gains an
 /// input, if its records may already have reached the same actor or topic by a way that the plan or an earlier one has
-/// given up. An actor's offsets show its former inputs. Likewise for one that takes over another actor's output.
+/// given up. An actor's offsets show its former inputs. A new output counts like new inputs.
 result<void> review_changed_inputs(admin_client& admin, const topology::desired_state& desired,
                                    const topology::cluster_state& actual, topology::plan& planned);
 

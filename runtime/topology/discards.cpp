@@ -110,7 +110,8 @@ std::optional<std::string> discards_of(const growth_transition& change) {
     if (actor.is_queue() || !std::ranges::contains(actor.inputs, change.topic))
       continue;
     if (const auto own = find_traits(change.traits, name);
-        own ? writes_rows(*own) || passes_records_on(*own) : !change.exists(metadata::changelog_topic(name)))
+        own ? !own->is_keyed() && (writes_rows(*own) || passes_records_on(*own))
+            : !change.exists(metadata::changelog_topic(name)))
       return std::format("actor {0} can write the records of a key out of order; first stop the producers of {1}, run "
                          "`troupe actor wait {0}`, and let any delayed records and open calls of the actor end",
                          name, change.topic);

@@ -382,8 +382,12 @@ def an_appended_stage_needs_no_confirmation_but_a_split_and_a_swap_do(broker):
     halves = stage("a", "in", "out", 'options.filter = "1"'), stage("c", "in", "out", 'options.filter = "2"')
     check_contains(refused_plan(broker, pipeline(broker, "grown", *halves)), "that actor grown-a has already")
     broker.run("apply", pipeline(broker, "grown", stage("a", "in", "mid"), stage("b", "mid", "out")))
+    broker.produce("grown-in", ["2"])
+    broker.run("actor", "wait", "grown-b")
+    direct = stage("a", "in", "other"), stage("b", "mid", "out"), stage("c", "in", "out")
+    check_contains(refused_plan(broker, pipeline(broker, "grown", *direct)), "that actor grown-a has already")
     swapped = pipeline(broker, "grown", stage("a", "in", "out"), stage("b", "mid", "other"))
-    check_contains(refused_plan(broker, swapped), "takes topic grown-out over from actor grown-b")
+    check_contains(refused_plan(broker, swapped), "topic grown-in that actor grown-b has already")
 
 
 @cases.case

@@ -426,14 +426,14 @@ CAF_TEST(new partitions are marked before a table and before an actor that no re
   auto& reader = actual.actors["a"] = {.name = "a", .type = "any", .inputs = {"t"}};
   const auto is_marked = [&] { return summary().starts_with("~t!") && summary().contains("actor a can write"); };
   CAF_CHECK(is_marked()); // its type is unknown
-  for (const handler_traits& traits :
-       {handler_traits{.is_stateless = true}, handler_traits{.delays_records = true},
-        handler_traits{.posts_records = true}, handler_traits{.acts_exactly_once = true}}) {
+  for (const handler_traits& traits : {handler_traits{.is_stateless = true}, handler_traits{.delays_records = true},
+                                       handler_traits{.acts_exactly_once = true}}) {
     actual.traits["a"] = traits;
     CAF_CHECK(is_marked());
   }
   for (const handler_traits& traits :
-       {handler_traits{.is_entity = true}, handler_traits{.writes_files = true, .acts_exactly_once = true}}) {
+       {handler_traits{.is_entity = true}, handler_traits{.repartitions = true, .posts_records = true},
+        handler_traits{.writes_files = true, .acts_exactly_once = true}}) {
     actual.traits["a"] = traits;
     CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]");
   }
