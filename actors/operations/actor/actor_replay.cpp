@@ -132,6 +132,10 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
     return {.skipped_as = &replay_report::orphans};
   if (!is_timer && std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name))
     return {.skipped_as = topic.empty() ? &replay_report::timers : &replay_report::orphans};
+  if (const auto input = last.find(worker::repartitioned_from_header);
+      topic == metadata::repartition_topic(actor.name) && input != last.end()
+      && !std::ranges::contains(actor.inputs, input->second))
+    return {.skipped_as = &replay_report::orphans};
   if (worker::ask_id_of(last[worker::ask_header], author))
     return {.skipped_as = &replay_report::asks};
   std::erase_if(headers, is_of_letter);

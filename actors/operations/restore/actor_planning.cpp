@@ -163,8 +163,8 @@ private:
   bool meets_namesake(const metadata::actor_definition& actor, bool brings_state) const {
     if (stored_.contains(actor.name)) {
       const auto original = stored_version(actor.name);
-      return brings_state && original && !actor.inputs.empty()
-             && std::ranges::find_first_of(actor.inputs, original->inputs) == actor.inputs.end();
+      const auto is_read = [&](const std::string& topic) { return std::ranges::contains(actor.inputs, topic); };
+      return brings_state && original && !std::ranges::all_of(original->inputs, is_read);
     }
     const auto group = plan_.groups.find(actor.name);
     if (group == plan_.groups.end())

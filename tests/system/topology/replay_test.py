@@ -575,6 +575,15 @@ def an_actor_that_has_dropped_an_input_gets_its_waiting_replays_after_a_promotio
         expect(lambda: len(committed(broker, "moving-out")), 2 * len(KEYS), "the outputs")
 
 
+@cases.case
+def a_forwarded_letter_of_a_former_input_is_not_sent_back(broker):
+    make_letters(broker, "switched", COUNTING)
+    file = broker.folder / "switched.toml"
+    file.write_text(file.read_text().replace("switched-in", "switched-new"))
+    broker.run("apply", file, "--yes", deadline_s=90)
+    check("sent " not in broker.run("actor", "replay", "switched", "--yes", code=None).out, "no letter is sent")
+
+
 if __name__ == "__main__":
     settings = {
         "authorizer_enable": "true",
