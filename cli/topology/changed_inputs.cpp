@@ -27,17 +27,18 @@ actor_map planned_actors(const topology::desired_state& desired, const topology:
   return all;
 }
 
-/// With another type or other options, an actor may leave some of its records to another one.
+/// With another type or other options, an actor may leave some of the records for its outputs to another one.
 bool does_same_work(const metadata::actor_definition& stored, const metadata::actor_definition& next,
                     const topology::desired_state& desired) {
   const auto stated = desired.stated_actors.find(next.name);
   return next.type == stored.type
-         && (next.options == stored.options
+         && (stored.outputs.empty() || next.options == stored.options
              || (stated != desired.stated_actors.end() && stated->second.options == stored.options));
 }
 
 bool overlap(const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); }
 
+constexpr std::string_view dependence = "it depends on the change of actor ";
 constexpr std::string_view successor_advice = "one new actor can continue where that has stopped, with renamed_from";
 
 std::string drain_advice(const std::string& actor) {
@@ -123,6 +124,8 @@ private:
     const auto keys = [](const auto& offsets) { return topic_names{std::from_range, offsets | std::views::keys}; };
     auto topics = actor.is_queue() ? admin_.share_offsets(actor.name).transform(keys)
                                    : admin_.committed_offsets(actor.name).transform(keys);
+    if (!topics && topics.error() == errc::permission_denied) // it is another user's, whose former inputs are hidden
+      topics = actor.inputs;
     if (!topics)
       return topics;
     const auto* next = next_versions_.at(actor.name);
@@ -253,6 +256,7 @@ void hold_partial_edits(const topology::desired_state& desired, const topology::
     auto reached = topology::destinations_of(name, planned_versions);
     if (actual.actors.contains(name))
       reached.merge(topology::destinations_of(name, actual.actors));
+    std::erase_if(reached, topology::is_type_of_sink);
     return reached;
   };
   while (!left_out.empty() && !steps.empty()) {
@@ -262,11 +266,15 @@ void hold_partial_edits(const topology::desired_state& desired, const topology::
     std::erase_if(steps, [&](const auto& step) {
       if (!overlap(reach_of(step.first), reached))
         return false;
-      step.second->discard("it depends on the change of actor " + other);
+      step.second->discard(std::string{dependence} + other);
       left_out.push_back(step.first);
       return true;
     });
   }
+}
+
+bool depends_on_other_step(const topology::change& what) {
+  return !what.details.empty() && what.details.back().starts_with(dependence);
 }
 
 result<void> review_changed_inputs(admin_client& admin, const topology::desired_state& desired,

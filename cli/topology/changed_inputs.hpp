@@ -17,5 +17,7 @@ result<void> review_changed_inputs(admin_client& admin, const topology::desired_
 /// so this also marks each actor that is connected to such a one by topics.
 void hold_partial_edits(const topology::desired_state& desired, const topology::cluster_state& actual,
                         topology::plan_scope scope, topology::plan& planned);
+/// Whether that is why the step is marked. Its last detail then names the other actor.
+bool depends_on_other_step(const topology::change& what);
 
 } // namespace troupe::command

@@ -422,6 +422,8 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (options.scope == topology::plan_scope::everything)
     if (auto found = find_dropped(plan, *actual, desired); !found)
       return fail(std::move(found));
+  if (options.scope == topology::plan_scope::additive) // it deletes none, but a successor would repeat their work
+    desired.dropped_actors = plan.ownership.dropped("actor");
   if (options.scope != topology::plan_scope::placement)
     if (auto added = add_security_and_link_steps(plan, *actual, made.steps); !added)
       return fail(std::move(added));

@@ -3,6 +3,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
+#include "cli/topology/changed_inputs.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "config/node/listener_security.hpp"
 #include "runtime/metadata/deleted_names.hpp"
@@ -135,7 +136,9 @@ bool startup_apply::run(const step& one) {
         subject
         + ": not applied, because its new defaults need an ACL or a topic that it lacks; `troupe plan` names it");
   else if (what.discards_data)
-    print_once(subject + ": not applied, because the change discards data; use `troupe apply`");
+    print_once(subject + ": not applied, because "
+               + (depends_on_other_step(what) ? what.details.back() : "the change discards data")
+               + "; use `troupe apply`");
   else if (auto done = one.run())
     print_once(subject + (creates ? ": created" : ": updated"));
   else if (waits_for_source(what, done.error()))

@@ -43,4 +43,6 @@ std::set<std::string> destinations_of(const std::string& actor,
   return found;
 }
 
+bool is_type_of_sink(const std::string& destination) { return destination.starts_with("sink "); }
+
 } // namespace troupe::topology

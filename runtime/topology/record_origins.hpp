@@ -15,5 +15,7 @@ std::set<std::string> origins_of(std::vector<std::string> topics,
 /// result. Two actors of one type without outputs may write to the same place, so they have a name in common.
 std::set<std::string> destinations_of(const std::string& actor,
                                       const std::map<std::string, metadata::actor_definition>& actors);
+/// Whether a destination is that common name.
+bool is_type_of_sink(const std::string& destination);
 
 } // namespace troupe::topology

@@ -400,7 +400,7 @@ def a_starting_node_applies_no_half_of_an_edit(_):
         (first.replace('["@-in"]', '["@-in", "@-other"]'), "actor half-a: created"),
         (
             first + stage("b", "other", "out"),
-            "actor half-b: not applied",
+            "actor half-b: not applied, because it depends on the change of actor half-a",
         ),
     )
     for number, (actors, message) in enumerate(versions):
