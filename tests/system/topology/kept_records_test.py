@@ -316,17 +316,17 @@ def a_new_stage_before_an_actor_repeats_no_record_unasked(broker):
 @cases.case
 def an_input_moves_to_another_actor_with_the_same_output_only_after_a_confirmation(broker):
     def refusal(*stages):
-        return refused_plan(broker, pipeline(broker, "moved", *stages))
+        return refused_plan(broker, pipeline(broker, "joint", *stages))
 
     first, second = stage("a", "in", "out"), stage("b", "other", "out")
-    broker.run("apply", pipeline(broker, "moved", first, second))
-    broker.produce("moved-other", ["1"])
-    broker.run("actor", "wait", "moved-b")
-    repeated = "topic moved-other that actor moved-b has already handled"
+    broker.run("apply", pipeline(broker, "joint", first, second))
+    broker.produce("joint-other", ["1"])
+    broker.run("actor", "wait", "joint-b")
+    repeated = "topic joint-other that actor joint-b has already handled"
     check_contains(refusal(first.replace('["@-in"]', '["@-in", "@-other"]')), repeated)
     check_contains(refusal(first, stage("b", "mid", "out"), stage("c", "other", "out")), repeated)
     check_contains(refusal(first, stage("c", "other", "out", 'options.filter = "1"')), repeated, "renamed_from")
-    broker.run("apply", pipeline(broker, "moved", first, second, stage("c", "other", "out", 'options.filter = "2"')))
+    broker.run("apply", pipeline(broker, "joint", first, second, stage("c", "other", "out", 'options.filter = "2"')))
 
 
 @cases.case
