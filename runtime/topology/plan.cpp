@@ -203,7 +203,11 @@ private:
                      + rescale_advice(reader));
     const auto exists = [this](const std::string& topic) { return actual_.topics.contains(topic); };
     if (auto loss = discards_of(growth_transition{name, actual_.actors, actual_.traits, exists}).or_else([&] {
-          return discards_of(growth_transition{name, desired_.actors, desired_.traits, exists});
+          // A stream that begins to read now gets the old records in the same order as one that begins later.
+          auto table_readers = desired_.actors;
+          std::erase_if(table_readers,
+                        [&](const auto& one) { return !std::ranges::contains(one.second.tables, name); });
+          return discards_of(growth_transition{name, table_readers, desired_.traits, exists});
         }))
       what.discard(std::move(*loss));
     for (const auto& [reader, actor] : desired_.actors)

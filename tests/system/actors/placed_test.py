@@ -145,7 +145,8 @@ def crashing_records():
 
         app.apply(
             TOPOLOGY.replace("counter", "workers").replace("unruly", "fragile")
-            + 'mode = "queue"\ninstances = 3\nmax_attempts = 2\n'
+            + 'mode = "queue"\ninstances = 3\nmax_attempts = 2\n',
+            "--yes",  # the queue is meant to get the same records
         )
         await_crash(app)
         await_crash(app)

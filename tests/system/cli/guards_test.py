@@ -61,7 +61,7 @@ def an_administrator_keeps_its_own_login(folder):
         file = folder / "user.toml"
         file.write_text(f'[[user]]\nname = "{USER}"\npassword_file = "{password[1]}"\nmechanisms = ["SCRAM-SHA-512"]\n')
         for flags in (["--dry-run"], []):
-            check_contains(server.refused("apply", file, *own, *flags), "logged in with")
+            check_contains(server.refused("apply", file, "--yes", *own, *flags), "logged in with")
         check_contains(server.run(*alter, "SCRAM-SHA-256").err, "deletes the user's SCRAM-SHA-512 credential")
         one.delete_user(as_itself=True)  # as Kafka's tools would ask
         server.run("user", "create", "second", *password, *own)

@@ -95,7 +95,7 @@ def changes_are_planned_applied_and_confirmed():
         site.file.write_text(
             "num_partitions = 2\n[[node]]\n[[topic]]\nname = 'in'\npartitions = 5\nretention.ms = '1h'\n"
         )
-        planned = ["update in", "update in!", "delete copier!", "delete out!", "restart n1"]
+        planned = ["update in!", "update in!", "delete copier!", "delete out!", "restart n1"]
         check("--yes" in site.run("apply", "--prune", code=1).text, "no hint at --yes")
         for typed, code, left in (b"no\n", 1, planned), (b"yes\n", 0, planned[2:]):
             keyboard, terminal = pty.openpty()
